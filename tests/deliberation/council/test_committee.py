@@ -360,3 +360,26 @@ def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(
     page = client.get(f"/c/{place}/council/committee").text
     assert (page.count("已取消"), "还没有开" in page) == (50, False)
     assert f'<a href="/c/{place}/sessions">只列出最近50次：更早的会议' in page
+
+
+@pytest.mark.parametrize("how", ["nobody came", "left undecided", "decided"])
+def test_its_page_awaits_a_report_only_of_what_was_decided(
+    council: Council, waiting: Waiting, how: str
+) -> None:
+    set_up(council, waiting, may=("free",))
+    council.convene("楼道", committee=True)
+    if how == "nobody came":
+        council.pass_days(5)
+    else:
+        council.open(7)
+        council.open_item()
+        if how == "decided":
+            council.move("main", "每周清理。")
+            council.second(1)
+            council.call()
+            council.vote(yes=range(1, 8))
+            council.declare()
+        council.close()
+    page = council.app.test_client().get("/c/FT-LH/council/committee").text
+    said = [words for words in ("还没有向议事会报告", "没有作出决定", "还没有开") if words in page]
+    assert said == ["还没有向议事会报告" if how == "decided" else "没有作出决定"]

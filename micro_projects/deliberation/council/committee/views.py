@@ -47,6 +47,7 @@ def committee(place: str) -> Any:
         earlier=[c for c in every if c.row.state in ("replaced", "dropped")],
         running=current is not None and committee_rules.runs(current.row.until_on, today()),
         sessions=committee_queries.sessions(community.id),
+        unreported={one.id for one in committee_queries.unreported(community.id)},
         most=committee_queries.MOST_SESSIONS,
         words=committee_rules.MAY,
         states=committee_rules.COMMITTEE_STATES,
