@@ -129,19 +129,22 @@ def serve() -> None:
 
 
 @cli.command()
-@click.option("--until", metavar="TIME", help="Pretend it is TIME (ISO with zone); demo clocks only.")
+@click.option("--until", metavar="TIME", help="Move a demo on to TIME (ISO with zone); not in production.")
 def tick(until: str | None) -> None:
     """Do all due work now, once."""
     from micro_projects.clockwork import Unasked, by_hand, tick
     from micro_projects.community.people.checks import require_own_key
+    from micro_projects.demo.filling import skip_to
     from micro_projects.kernel.clock import ManualClock
 
     with application() as app:
-        if until:
-            if app.extensions["settings"].production:
-                raise click.UsageError("--until is for demo clocks, not for production")
-            app.extensions["clock"] = ManualClock(_instant(until))
+        if until and app.extensions["settings"].production:
+            raise click.UsageError("--until is for demo clocks, not for production")
+        at = _instant(until) if until else None
         require_own_key()  # in another's folder a round's key would be taken for lost, publicly
+        if at:
+            skip_to(app, at)
+            app.extensions["clock"] = ManualClock(at)
         try:
             click.echo(f"{tick(app) if until else by_hand(app)} done")
         except Unasked as kind:

@@ -89,7 +89,23 @@ def go_on(app: Flask) -> None:
     clock, ticked = app.extensions["clock"], home / TICK_MARK
     moving.forget(home)
     if isinstance(clock, KeptClock) and clock.file.exists() and ticked.exists():
-        clock.set(datetime.fromtimestamp(ticked.stat().st_mtime, UTC) + clock.offset)
+        clock.set(_ticked_at(clock, ticked))
+
+
+def skip_to(app: Flask, at: datetime) -> None:
+    """A demo with a time of its own goes on from `at`, served or not, unless it has been there already."""
+    clock, ticked = app.extensions["clock"], app.extensions["settings"].home / TICK_MARK
+    if not isinstance(clock, KeptClock):
+        return
+    was_served = ticked.exists()
+    if at > (_ticked_at(clock, ticked) if was_served else clock.now()):
+        moving.Served(clock.file, app).set(at)
+        if was_served:
+            ticked.touch()  # or `go_on` would take it back by as long as it was not served
+
+
+def _ticked_at(clock: KeptClock, mark: Path) -> datetime:
+    return datetime.fromtimestamp(mark.stat().st_mtime, UTC) + clock.offset
 
 
 def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> datetime:

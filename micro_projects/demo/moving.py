@@ -100,7 +100,7 @@ def forget(home: Path) -> None:
         progress.replace(home / STUCK)
 
 
-class _Served(KeptClock):
+class Served(KeptClock):
     """The demo's clock while it is served: nobody was away when it is moved, so no outage is found."""
 
     def __init__(self, file: Path, app: Flask) -> None:
@@ -126,7 +126,7 @@ def _play(app: Flask, place: str) -> None:
         with progress.open("a", encoding="utf-8") as told:
             told.write(f"{line}\n")
 
-    clock = _Served(app.extensions["clock"].file, app)
+    clock = Served(app.extensions["clock"].file, app)
     stage = Stage(app, clock, lambda: browser(app), settings.demo_password, say, stations.cast(place))
     try:
         stations.go_on(stage)

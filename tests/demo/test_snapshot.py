@@ -2,20 +2,27 @@
 
 from __future__ import annotations
 
+import os
 import time
 from datetime import timedelta
 from pathlib import Path
 
+import pytest
+from click.testing import CliRunner
 from flask import Flask
 
 from micro_projects import doctor
 from micro_projects.app import TICK_MARK, create_app
+from micro_projects.commands import cli
 from micro_projects.demo import carrying_out, filling, guide, moving, stations
 from micro_projects.demo.casting import LIANHUA
 from micro_projects.demo.stage import Stage
+from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.settings import from_environment
+from micro_projects.web.acting import act
 
 RENEW = "renew it: .venv/bin/python scripts/snapshot.py"
 
@@ -73,13 +80,33 @@ def test_time_stands_still_while_nobody_serves_it(app: Flask) -> None:
     clock.forward(timedelta(days=3))  # as if the machine had been off for so long
     filling.go_on(app)
     assert clock.now() - left > timedelta(days=2), "what the story itself moved stays moved"
-    import os
-
     long_ago = time.time() - 3 * 86400
     os.utime(mark, (long_ago, long_ago))
     before = clock.now()
     filling.go_on(app)
     assert timedelta(days=2) < before - clock.now() < timedelta(days=4)
+
+
+@pytest.mark.parametrize(("unserved", "hours"), [(0, 2), (72, 2), (72, -2)])
+def test_a_tick_until_a_later_time_takes_it_there(app: Flask, unserved: int, hours: int) -> None:
+    clock, home = app.extensions["clock"], Path(app.extensions["settings"].home)
+    with app.app_context(), act() as left:
+        uptime_actions.beat(CLOCK_ACTOR, True, left)
+    stopped = time.time() - unserved * 3600
+    (home / TICK_MARK).touch()
+    os.utime(home / TICK_MARK, (stopped, stopped))
+    clock.forward(timedelta(hours=unserved))
+    until = left + timedelta(hours=hours)
+    said = CliRunner().invoke(
+        cli, ["tick", "--until", until.isoformat()], env={"MICRO_PROJECTS_HOME": str(home)}
+    )
+    assert said.exit_code == 0, said.output
+    assert clock.now() >= until
+    filling.go_on(app)
+    served = max(left, until)
+    assert abs(clock.now() - served) < timedelta(hours=1)
+    with app.app_context():
+        assert not uptime_actions.in_doubt(served), "the time that was skipped is no outage"
 
 
 def test_where_keys_are_shared_it_is_played_and_no_key_is_replaced(tmp_path: Path) -> None:
