@@ -44,7 +44,13 @@ class Object(Form):
         description=_l("在本社区名册上的居民不用填；不在名册上的，请写一两句。"),
         render_kw={"rows": 3},
     )
-    shielded = BooleanField(_l("不公开我的身份"), description=_l("只有办理人可以查看，每次查看都有记录。"))
+    shielded = BooleanField(
+        _l("不公开我的身份"),
+        description=_l(
+            "只有办理人可以查看，每次查看都有记录。"
+            "但办结之前，社区工作人员如果替您对同一项再登记异议，会被拒绝，由此能知道您提过。"
+        ),
+    )
     submit = SubmitField(_l("提出异议"))
 
 
@@ -52,6 +58,8 @@ class Enter(Object):
     """The same, for somebody who came in person or wrote; from the counter it is known who."""
 
     resident = HiddenField()
+    shielded = BooleanField(_l("不公开我的身份"), description=_l("只有办理人可以查看，每次查看都有记录。"))
+    """Without the limit: it would tell a worker what `NOT_ENTERED` means."""
 
     name = StringField(_l("提出人姓名"), [required(_l("请填写提出人的姓名。")), at_most(40)])
     phone = TelField(_l("提出人电话"), [at_most(20)], render_kw={"autocomplete": "off"})

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 from sqlalchemy import select
@@ -145,6 +146,28 @@ def test_a_worker_who_enters_the_same_for_them_is_not_told_of_it(story, client, 
     )
     visit(client, "resident01")
     assert f"已经提过异议{made.code}" in client.post(f"/notices/{code}/object", data=typed).text
+
+
+def test_their_form_says_what_a_worker_can_tell_by_that_refusal(story, client):
+    code = story.post("D1", story.subjects(1))
+    visit(client, "resident01")
+    assert "会被拒绝，由此能知道" in client.get(f"/notices/{code}/object").text
+
+
+def test_what_a_worker_opens_for_them_at_the_counter_is_the_same_before_and_after(story, client):
+    code = story.post("D1", story.subjects(1))
+    entry = people.entry_of(story.actor("resident01").id).code
+    visit(client, "worker1")
+
+    def read():
+        theirs = (f"/c/FT-LH/counter/{entry}", f"/c/FT-LH/roll/{entry}", "/c/FT-LH/roll")
+        answers = [client.get(path) for path in (*theirs, f"/notices/{code}/enter?resident={entry}")]
+        assert {answer.status_code for answer in answers} == {200}
+        return [re.sub("<[^>]*>", "", answer.text) for answer in answers]
+
+    before = read()
+    story.do(objections.file_objection, "resident01", story.notice(code), Said(None, WORDS, shielded=True))
+    assert read() == before
 
 
 def test_log_letters_and_journal_do_not_tell(case):
