@@ -18,6 +18,7 @@ from typing import Any, NoReturn
 
 from flask import Flask
 from gunicorn.app.base import BaseApplication
+from gunicorn.http import wsgi
 from sqlalchemy.orm import configure_mappers
 
 from micro_projects import cores, memory, precedence
@@ -158,6 +159,30 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
         return self.app
 
 
+class _Gathered(bytearray):
+    """Takes what is meant for a socket."""
+
+    sendall = bytearray.extend
+
+
+class _HeadWithPage(wsgi.Response):  # type: ignore[misc]  # the library has no types
+    """Gunicorn writes them apart. If a machine dies between, nginx has the head and can ask no other for the page."""
+
+    sock: socket.socket | _Gathered
+
+    def write(self, arg: bytes) -> None:
+        """The first piece goes with the head in one write; later ones as they come."""
+        if self.headers_sent:
+            super().write(arg)
+            return
+        connection, self.sock = self.sock, (gathered := _Gathered())
+        try:
+            super().write(arg)
+        finally:
+            self.sock = connection
+        connection.sendall(gathered)
+
+
 def _workshop(inside: socket.socket) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent tells us
     memory.keep_small()
@@ -190,6 +215,7 @@ def _web(app: Flask, settings: Settings, door: socket.socket) -> None:
     }
     if os.access(SHARED_MEMORY, os.W_OK):
         options["worker_tmp_dir"] = str(SHARED_MEMORY)
+    wsgi.Response = _HeadWithPage
     _Web(app, options).run()
 
 
