@@ -134,7 +134,6 @@ def tick(until: str | None) -> None:
     """Do all due work now, once."""
     from micro_projects.clockwork import Unasked, by_hand, tick
     from micro_projects.community.people.checks import require_own_key
-    from micro_projects.demo.filling import skip_to
     from micro_projects.kernel.clock import ManualClock
 
     with application() as app:
@@ -143,6 +142,8 @@ def tick(until: str | None) -> None:
         at = _instant(until) if until else None
         require_own_key()  # in another's folder a round's key would be taken for lost, publicly
         if at:
+            from micro_projects.demo.filling import skip_to
+
             skip_to(app, at)
             app.extensions["clock"] = ManualClock(at)
         try:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from datetime import date, datetime, time
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from micro_projects.community.people.queries import above
@@ -13,6 +13,7 @@ from micro_projects.community.places.naming import LEVELS
 from micro_projects.cycles import queries, rules
 from micro_projects.cycles.queries import Staffed
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.sentence import Sentence, say
@@ -91,7 +92,7 @@ def _ending(actor: Actor, gaps: Sequence[Gap]) -> Iterator[DeskItem]:
     for gap in gaps:
         alike[gap.place.path, gap.day].append(gap)
     for (_path, day), same in alike.items():
-        yield _line(actor, same, RENEW, AWAIT_RENEWAL, _from(day), _midnight(day))
+        yield _line(actor, same, RENEW, AWAIT_RENEWAL, _from(day), midnight(day, ZONE))
 
 
 def _line(
@@ -118,9 +119,9 @@ def _administrator(actor: Actor, district: Staffed, terms: Terms, today: date) -
     if day == today:
         yield DeskItem(NONE_LEFT, "front.home", {}, None, facts, waits=True)
     elif "admin" in actor.roles_in(district.path):
-        yield DeskItem(LAST, "people.place_roles", {"place": district.code}, _midnight(day), facts)
+        yield DeskItem(LAST, "people.place_roles", {"place": district.code}, midnight(day, ZONE), facts)
     else:
-        yield DeskItem(AWAIT_RENEWAL, "front.home", {}, _midnight(day), facts, waits=True)
+        yield DeskItem(AWAIT_RENEWAL, "front.home", {}, midnight(day, ZONE), facts, waits=True)
 
 
 def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) -> Iterator[DeskItem]:
@@ -131,7 +132,7 @@ def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) 
             if _unheld(theirs, today) == row.until_on:
                 facts = _from(row.until_on) | {"place": row.name, "name": row.speaker}
                 yield DeskItem(
-                    SPEAKER, "people.place_roles", {"place": row.code}, _midnight(row.until_on), facts
+                    SPEAKER, "people.place_roles", {"place": row.code}, midnight(row.until_on, ZONE), facts
                 )
 
 
@@ -140,9 +141,5 @@ def _named(roles: Sequence[str]) -> Sentence:
     return say(AND, one=first, other=_named(roles[1:])) if roles[1:] else first
 
 
-def _midnight(day: date) -> datetime:
-    return datetime.combine(day, time(), ZONE)
-
-
 def _from(day: date) -> dict[str, Any]:
-    return {"day": {"day": _midnight(day).isoformat()}}
+    return {"day": {"day": day.isoformat()}}
