@@ -83,5 +83,6 @@ def _show(value: Any, lang: str) -> Any:
     if "instant" in value:
         return last_minute(datetime.fromisoformat(value["instant"]), lang=lang)
     if "day" in value:
-        return day(datetime.fromisoformat(value["day"]), lang=lang)
+        at = datetime.fromisoformat(value["day"])
+        return day(at if at.tzinfo else at.date(), lang=lang)  # a plain day is not of the machine's zone
     return moment(datetime.fromisoformat(value["moment"]), lang=lang)

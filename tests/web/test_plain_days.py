@@ -1,0 +1,19 @@
+"""A day in a sentence is the same day wherever the machine stands."""
+
+import time
+
+import pytest
+
+from micro_projects.web.sentence import fill
+
+
+@pytest.mark.parametrize("zone", ["UTC0", "EAST-12", "WEST+8"])
+@pytest.mark.parametrize("kept", ["2026-12-31", "2026-12-30T16:00:00+00:00"])
+def test_the_machines_zone_moves_no_day(zone, kept):
+    try:
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("TZ", zone)
+            time.tzset()
+            assert fill("%(on)s", {"on": {"day": kept}}, "zh") == "2026年12月31日 周四"
+    finally:
+        time.tzset()
