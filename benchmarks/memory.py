@@ -59,10 +59,13 @@ def main() -> None:
     """Over a played year; each address is opened by the first of the readers who may."""
     folder = rundir.make()
     try:
+        rundir.compile_once(folder)
         served, url = one_worker(folder)
         paths = [path for _, path in addresses(application(url, folder / "home", year.ended(folder))) if path]
         program = Path(sys.executable).with_name("micro-projects")
         served.command = (str(program),)  # not forked: nothing of this process is in it
+        served.start()  # compiles the modules, as pip does where it is installed: that leaves 10 MiB behind
+        served.stop()
         served.start()
         try:
             rows = [["started", "", *held(served)]]
