@@ -29,7 +29,7 @@ from support.founded import PASSWORD
 
 if TYPE_CHECKING:
     from flask import Flask
-    from playwright.sync_api import BrowserContext, Page
+    from playwright.sync_api import Browser, BrowserContext, Page
 
     from micro_projects.kernel.clock import ManualClock
 
@@ -249,6 +249,21 @@ def test_a_photo_that_a_slow_phone_still_works_on_is_shown_before_it_is_sent(
     phone.get_by_role("button", name="发送并公开").click()
     said(phone, "已经收到")
     assert kept(works) == [("围挡倒了一段", 0, 1)]
+
+
+def test_a_phone_of_another_zone_dates_a_visit_by_ours(browser: Browser, live_server: str) -> None:
+    elsewhere = browser.new_context(timezone_id="America/Los_Angeles")
+    try:
+        page = elsewhere.new_page()
+        page.goto(f"{live_server}/sign-in")
+        ask = """async (now) => {
+          const { dayOf, keepTime } = await import("/supervise/day.js");
+          keepTime(Date.parse(now));
+          return dayOf(Date.now());
+        }"""
+        assert page.evaluate(ask, "2027-01-01T00:30:00+08:00") == "2027-01-01"
+    finally:
+        elsewhere.close()
 
 
 def test_going_back_does_not_offer_what_was_sent_again(works: Watched, phone: Page) -> None:

@@ -1,5 +1,6 @@
-// The day a visit is of goes by the server's clock, as last heard: a phone's own may be wrong.
+// The day a visit is of goes by the server's clock, as last heard: a phone's own may be wrong, and so may its zone.
 const AHEAD = "supervise-ahead";
+const CHINA = 8 * 3_600_000;
 
 export const keepTime = (theirs) => globalThis.localStorage?.setItem(AHEAD, String(theirs - Date.now()));
 
@@ -7,6 +8,5 @@ export const keepTime = (theirs) => globalThis.localStorage?.setItem(AHEAD, Stri
 export function dayOf(at) {
   const ahead = localStorage.getItem(AHEAD);
   if (ahead === null) return "";
-  const then = new Date(at + Number(ahead));
-  return new Date(then - then.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+  return new Date(at + Number(ahead) + CHINA).toISOString().slice(0, 10);
 }
