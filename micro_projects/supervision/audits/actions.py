@@ -12,7 +12,7 @@ from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import Refusal, found, require
 from micro_projects.supervision.audits import disclosing, letters, queries, rules
 from micro_projects.supervision.audits.machine import AUDIT
 from micro_projects.supervision.audits.models import Audit, AuditResponse
@@ -120,12 +120,25 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     said = queries.responses(audit.id)
     AUDIT.target(audit.state, "report")
     if rules.of_several(audit.path):
-        require(rules.heard(0, audit.hear_until, now), rules.HEARING_ALL, until=audit.hear_until)
-    require(rules.heard(len(said), audit.hear_until, now), rules.STILL_HEARING, until=audit.hear_until)
+        _require_time_over(audit, rules.HEARING_ALL, now)
+    elif not said:
+        _require_time_over(audit, rules.STILL_HEARING, now)
     audit.report, audit.reported_at = text, now
     journal.move(audit, AUDIT, "report", by=by, at=now)
     disclosing.reported(audit, said, now)
     letters.to_audited(audit, letters.REPORTED, now, by=by)
+
+
+def _require_time_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
+    """With the days that an outage took, though the clock has not added them yet."""
+    require(rules.heard(0, audit.hear_until, now), refusal, until=audit.hear_until)
+    later = _later_end(audit, now)
+    require(later is None, refusal, until=later)
+
+
+def _later_end(audit: Audit, now: datetime) -> datetime | None:
+    since = audit.state_since
+    return making_up.later_end(since, places.due_after(since, rules.HEARING_DAYS), now)
 
 
 def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
@@ -141,8 +154,7 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
     """The hearing is over: whoever audits is told that the report may follow. Lost days are made up first."""
     permit(by, "audit.remind", audit.place_id, audit.path)
-    since = audit.state_since
-    if later := making_up.later_end(since, places.due_after(since, rules.HEARING_DAYS), now):
+    if later := _later_end(audit, now):
         audit.hear_until = later
         journal.write(by, "audit.extend_hearing", audit.ref, now, until=later.isoformat())
         letters.to_audited(audit, letters.LONGER, now, by=by, until=later)

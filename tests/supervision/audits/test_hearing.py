@@ -49,10 +49,12 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
     first = queries.audit(code).hear_until
     works.clock.move_to(first - timedelta(hours=1))
     outages.down(works.clock, first + timedelta(hours=1))
+    early = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     tick(works.app)
     db.session.rollback()
     visits, until = Visits(works.app, works.clock), queries.audit(code).hear_until
     assert until > works.clock.now()
+    assert f"请等到{last_minute(until)}" in early
     assert f"期限顺延到{last_minute(until)}" in visits.sees("officer", "/letters")
     assert "时间已到" not in visits.sees("auditor", "/letters")
     visits.presses("auditor", at, "/report", 409, report="拆分了")
