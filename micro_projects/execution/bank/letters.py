@@ -14,6 +14,10 @@ REFUSED_REFUND = N_(
     "%(name)s的收款账户（尾号%(tail)s）没有通过核实，理由：%(reason)s。请照出资协议重新登记。"
 )
 SENT = N_("项目“%(title)s”第%(number)d号请款的%(amount)s，银行已经付出。收到后请确认收款，可以打印收据。")
+SENT_AGAIN = N_(
+    "项目“%(title)s”第%(number)d号请款的%(amount)s，在您确认收款以后，又对上一笔银行付出的流水。"
+    "请到账户里查一下；没有到，或者到了两次的，请马上告诉街道财务。"
+)
 SENT_BACK = N_("项目“%(title)s”没有用完的出资%(amount)s，银行已经退给%(name)s。请告诉对方。")
 NOT_PAID = N_(
     "项目“%(title)s”付给%(name)s的%(amount)s，财务登记为银行没有付（%(reason)s），会再付一次。银行其实付过的，请马上说。"

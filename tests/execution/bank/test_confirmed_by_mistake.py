@@ -81,12 +81,26 @@ def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, 
     bring(bank, (4_000, f"退汇 {code}"))
     says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
     bank.pass_days(days)
+    bank.clock.forward(timedelta(seconds=1))
     bring(bank, (-4_000, f"再付 {code}"))
     said = pages.read("contractor1", "/payments/1")
     receipt = bank.app.test_client().get(f"/projects/{bank.code}/payments/1/receipt.pdf")
     assert ("已收到" in said, receipt.status_code) == ((False, 404) if days else (True, 200))
     assert ("另开收据" in said, "确认收到" in said) == (bool(days), False)
     assert seen(bank) == (4_000, 4_000, 0)
+    assert Visits(bank.app, bank.clock).sees("contractor1", "/letters").count("在您确认收款以后") == 1
+
+
+def test_the_firm_reads_that_the_bank_did_not_pay_until_it_has_the_order_again(bank: Bank) -> None:
+    code, pages = f"{bank.paid_advance().code}-P1", ProjectPages(bank)
+    ordered(bank, [code])
+    not_paid(bank, 1, code)
+    said = pages.read("contractor1", "/payments/1")
+    assert ("没有付成" in said, "不用重新请款" in said, "还没有交给银行" in said) == (True, True, False)
+    assert "网银里看到退回" not in said
+    ordered(bank, [code])
+    said = pages.read("contractor1", "/payments/1")
+    assert ("没有付成" in said, "不用重新请款" in said) == (False, False)
 
 
 def test_a_line_that_the_bank_dated_ahead_is_what_the_firm_confirmed(bank: Bank) -> None:

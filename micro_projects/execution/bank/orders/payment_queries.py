@@ -48,6 +48,8 @@ class Way(NamedTuple):
     received_at: datetime | None
     imported_at: datetime | None = None
     """When the line that shows it came in: a bank may date it on its next working day."""
+    was_unpaid: bool = False
+    """Whether finance said of an earlier order that the bank did not pay it."""
 
     @property
     def is_received(self) -> bool:
@@ -79,7 +81,7 @@ def _way(payment_id: int) -> Executable:
     returned: Any = select(func.max(BankLine.booked_on)).where(
         BankLine.returned_id == PaymentRequest.id, ~otherwise.exists()
     )
-    line = aliased(BankLine)
+    line, earlier = aliased(BankLine), aliased(OrderedPayment)
     return (
         select(
             Posting.amount,
@@ -92,6 +94,7 @@ def _way(payment_id: int) -> Executable:
             exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id),
             PaymentReceipt.at,
             BankStatement.at,
+            exists().where(earlier.payment_id == PaymentRequest.id, earlier.unpaid != ""),
         )
         .select_from(PaymentRequest)
         .join(Posting, and_(Posting.voucher_id == PaymentRequest.id, Posting.act.in_(PAID_OUT)))

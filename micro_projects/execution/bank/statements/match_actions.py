@@ -12,7 +12,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import letters, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount, PaymentOrder
-from micro_projects.execution.bank.orders import attempt_queries
+from micro_projects.execution.bank.orders import attempt_queries, payment_queries
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import (
     back_queries,
@@ -80,12 +80,22 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
             if part.refund_id is not None:
                 _tell_back(part, now)
             elif part.payment_id in payees and part.amount < ZERO:
-                _tell(part, payees[part.payment_id], now)
+                _tell(part, payees[part.payment_id], letters.SENT, now)
+            elif part.payment_id and part.amount < ZERO and (payee := _confirmed_before(part.payment_id)):
+                _tell(part, payee, letters.SENT_AGAIN, now)
 
 
-def _tell(movement: Movement, payee: int, now: datetime) -> None:
+def _confirmed_before(payment_id: int) -> int | None:
+    """Who speaks for a firm that confirmed the payment before its line came in: that was another attempt."""
+    way = payment_queries.way(payment_id)
+    if way is None or way.is_reversed or way.came_back_on or not (way.received_at and way.imported_at):
+        return None
+    return way.firm_person if way.received_at < way.imported_at else None
+
+
+def _tell(movement: Movement, payee: int, words: str, now: datetime) -> None:
     code, _, number = movement.code.rpartition("-P")
-    sentence = say(letters.SENT, title=movement.title, number=int(number), amount=-movement.amount)
+    sentence = say(words, title=movement.title, number=int(number), amount=-movement.amount)
     inbox.send([payee], sentence, f"/projects/{code}/payments/{number}", now)
 
 
