@@ -28,7 +28,7 @@ from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.life import FREE, GROUPS, STEPS, TONES, state_names
 from micro_projects.proposals.proposal.machine import STATES
-from micro_projects.proposals.proposal.models import HasText, Proposal, ProposalVersion
+from micro_projects.proposals.proposal.models import HasText, ProposalVersion
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
@@ -117,9 +117,11 @@ def _sorts(place: str, year: int, group: str, kind: str) -> list[Any]:
     return [(_("各类"), to(None), not kind), *((_(word), to(k), k == kind) for k, word in KINDS.items())]
 
 
-def _lacking(proposal: Proposal) -> list[str]:
-    """What a deferred one still lacks for the ballot."""
-    lines = condition_queries.of([proposal])[proposal.id]
+def _lacking(sheet: page_queries.Sheet, why: str) -> list[str]:
+    """What a deferred one still lacks for the ballot; nothing where no vote in this cycle can come of it."""
+    if sheet.counted or sheet.carried_to or why in deferring.NOT_FOR_CONDITIONS:
+        return []
+    lines = condition_queries.of([sheet.proposal])[sheet.proposal.id]
     return [_(condition_rules.CONDITIONS[line.kind]) for line in lines if not line.met]
 
 
@@ -165,7 +167,7 @@ def proposal(code: str) -> Any:
         point=point,
         held=holds.shown(held.objections),
         deferred=showing.said(deferred) if deferred else "",
-        lacking=_lacking(p) if deferred and deferred.msgid not in deferring.NOT_FOR_CONDITIONS else [],
+        lacking=_lacking(sheet, deferred.msgid) if deferred else [],
         photos=[file for _number, file in photo_queries.of(p.id)] if sheet.has_photos else [],
         map=map_queries.edition(point.map_id) if point else None,
         form=PlainForm(),

@@ -61,6 +61,12 @@ def test_one_whose_conditions_were_lacking_says_so(story, client):
     story.freeze()
     page = client.get(f"/proposals/{late.code}").get_data(as_text=True)
     assert "所以顺延。还缺：场地权利人书面同意、管养单位承诺。" in page
+    story.to(story.round.opens_at)
+    story.cast_many([story.codes] * 16)
+    story.close()
+    story.adopt()
+    page = client.get(f"/proposals/{late.code}").get_data(as_text=True)
+    assert ("本周期的表决已经结束" in page, "可以再表决" in page) == (True, False)
 
 
 def test_a_chosen_one_waits_for_its_objection(voting, client):
