@@ -40,6 +40,7 @@ from micro_projects.proposals.proposal.life import (
     NOT_CARRIED,
     OFFICE,
     OWED,
+    OWED_DEFERRED,
     SCREENING_LATE,
     STEPS,
     UNSENT,
@@ -170,7 +171,7 @@ def _may_carry(sheet: Sheet, now: datetime) -> bool:
     """Whether the next cycle takes it now."""
     p = sheet.proposal
     following = page_queries.next_cycle(p.place_id, sheet.cycle.year) if p.number is not None else None
-    if following is None or not queries.waits_to_be_carried(p):
+    if following is None or sheet.owed or not queries.waits_to_be_carried(p):
         return False
     window = cycles.phases(following.id)["proposing"]
     in_time = window_open(window.starts_at, window.ends_at, now)
@@ -216,6 +217,8 @@ def held_sentence(sheet: Sheet, held: Held) -> str:
     if sheet.owed and p.state in ("screened_in", "deliberating"):
         since = max(one.at for one in queries.pending_reruns(p.id))
         return said(say(OWED, until=_end(sheet, since, rules.RERUN_DAYS)))
+    if sheet.owed and p.state == "deferred" and not sheet.carried_to:
+        return said(say(OWED_DEFERRED))
     return ""
 
 
