@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import delete, insert, select
+from sqlalchemy import delete, select
 
 from micro_projects import bulk
 from micro_projects.community.places.models import Place
@@ -146,5 +146,4 @@ def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -
     db.session.flush()
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id == row.id))
     terms = search_rules.indexed(f"{title} {code}", body)
-    if terms:
-        db.session.execute(insert(SearchTerm), [{"term": t, "entry_id": row.id} for t in terms])
+    bulk.put(SearchTerm, "term entry_id", [(term, row.id) for term in terms])

@@ -14,10 +14,11 @@ from contextvars import ContextVar
 from datetime import datetime
 from typing import Any, Protocol, cast
 
-from sqlalchemy import Select, Table, insert, select, update
+from sqlalchemy import Select, Table, select, update
 from sqlalchemy.orm import attributes
 from sqlalchemy.sql.dml import ReturningUpdate
 
+from micro_projects import bulk
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
@@ -152,19 +153,14 @@ def _code_of(place_id: int) -> Select[str]:
 
 
 def _write(row: LogEntry, salted: Salted) -> None:
-    parts = [
-        {"name": name, "media": media, "salt": salt, "body": body}
-        for name, (media, salt, body) in salted.items()
-    ]
     if (run := _run.get()) is not None:
-        run.put(row, parts)
+        run.put(row, salted)
         if row.kind.startswith("notice."):  # the notice's own row is going to name it
             run.store()
         return
     append(current_log(), row)
-    db.session.connection().execute(
-        _PARTS, [{"log_id": row.log_id, "index": row.index, **part} for part in parts]
-    )
+    parts = [(row.log_id, row.index, name, *part) for name, part in salted.items()]
+    bulk.put(ContentPart, "log_id index name media salt body", parts)
 
 
 def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
@@ -241,20 +237,13 @@ def append(log: Log, entry: LogEntry) -> None:
     db.session.add(entry)
     db.session.flush()
     nodes = merkle.appended(entry.index, entry.leaf, reader(log.id))
-    made = [
-        {"log_id": log.id, "level": level, "index": index, "hash": digest} for level, index, digest in nodes
-    ]
-    connection.execute(_NODES, made)
+    bulk.put(LogNode, "log_id level index hash", [(log.id, *node) for node in nodes])
 
 
 @built_once
 def _grown(log_id: int) -> ReturningUpdate[int]:
     log = cast(Table, Log.__table__)
     return update(log).where(log.c.id == log_id).values(size=log.c.size + 1).returning(log.c.size)
-
-
-_NODES = insert(cast(Table, LogNode.__table__))
-_PARTS = insert(cast(Table, ContentPart.__table__))
 
 
 def reader(log_id: int) -> merkle.Read:

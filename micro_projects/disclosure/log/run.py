@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
@@ -37,16 +37,14 @@ class Run:
         self._nodes: dict[tuple[int, int], bytes] = {}
         self._parts: list[tuple[Any, ...]] = []
 
-    def put(self, entry: LogEntry, parts: Iterable[Mapping[str, Any]]) -> None:
-        """One entry at the head."""
+    def put(self, entry: LogEntry, parts: Mapping[str, tuple[str, bytes, bytes]]) -> None:
+        """One entry at the head; of each part, by its name, the media type, salt and bytes."""
         entry.log_id, entry.index = self.log_id, self.size
         self.size += 1
         self._entries.append(vars(entry))
         for level, index, digest in merkle.appended(entry.index, entry.leaf, self._read):
             self._nodes[level, index] = digest
-        self._parts += [
-            (self.log_id, entry.index, one["name"], one["media"], one["salt"], one["body"]) for one in parts
-        ]
+        self._parts += [(self.log_id, entry.index, name, *part) for name, part in parts.items()]
 
     def _read(self, level: int, index: int) -> bytes:
         return self._nodes.get((level, index)) or self._stored(level, index)
