@@ -40,7 +40,7 @@ WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """A proposal as others speak of it."""
-    return {p.id: Described(p.title, f"/proposals/{p.code}") for p in queries.by_ids(ids)}
+    return {key: Described(title, f"/proposals/{code}") for key, code, title in page_queries.names(ids)}
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
@@ -36,6 +36,7 @@ from micro_projects.proposals.proposal.models import (
 )
 from micro_projects.proposals.proposal.moving import take, take_each
 from micro_projects.proposals.proposal.withheld import OWN_WORDS, withheld_words
+from micro_projects.statements import built_once
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
@@ -165,10 +166,16 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
     """Keep which version a D notice showed of each proposal (invariant 3); hears every posted notice."""
     if notice.kind not in ("D1", "D2", "D3"):
         return
-    ids = [s.id for s in subjects if s.kind == "proposal"]
-    shown = queries.versions(ids).values()
-    rows = [(notice.id, one.proposal_id, notice.kind, one.number, one.text_hash) for one in shown]
-    bulk.put(DisclosedText, "notice_id proposal_id kind version text_hash", rows)
+    if ids := [s.id for s in subjects if s.kind == "proposal"]:
+        rows = [(notice.id, notice.kind, *shown) for shown in db.session.execute(*_in_force(ids))]
+        bulk.put(DisclosedText, "notice_id kind proposal_id version text_hash", rows)
+
+
+@built_once
+def _in_force(ids: Sequence[int]) -> Select[int, int, bytes]:
+    query = select(Proposal.id, ProposalVersion.number, ProposalVersion.text_hash)
+    query = query.join(Proposal, Proposal.id == ProposalVersion.proposal_id)
+    return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
 
 
 def may_begin(proposal: Proposal, now: datetime) -> bool:
