@@ -42,6 +42,12 @@ class Owed(NamedTuple):
 
 def owed(notice_id: int | None = None) -> Sequence[Owed]:
     """Outages that make a waiting notice longer: one statement."""
+    rows = db.session.execute(*_owed(notice_id, of_one=notice_id is not None))
+    return [Owed(row[0], row[1]) for row in rows if _counts(row[0], row[1])]
+
+
+@built_once
+def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
     query = (
         select(Notice, Outage)
         .join(Outage, (Outage.starts_at < Notice.ends_at) & (Outage.ends_at > Notice.posted_at))
@@ -52,9 +58,7 @@ def owed(notice_id: int | None = None) -> Sequence[Owed]:
         )
         .order_by(Outage.id, Notice.id)
     )
-    if notice_id is not None:
-        query = query.where(Notice.id == notice_id)
-    return [Owed(row[0], row[1]) for row in db.session.execute(query) if _counts(row[0], row[1])]
+    return query.where(Notice.id == notice_id) if of_one else query
 
 
 def _counts(notice: Notice, outage: Outage) -> bool:
