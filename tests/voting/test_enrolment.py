@@ -20,7 +20,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require
 from micro_projects.voting import checks, jobs
 from micro_projects.voting.results import actions as results
-from micro_projects.voting.rounds import actions, enrolment
+from micro_projects.voting.rounds import actions, enrolment, queries
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 from micro_projects.web.acting import act
 from support import ballot
@@ -177,3 +177,14 @@ def test_what_is_written_in_bulk_fails_as_any_statement_does(story: Story) -> No
     """So that a server which is lost meanwhile is told to people as one."""
     with pytest.raises(IntegrityError), act():
         bulk.put(RoundVoter, "round_id entry_id", [(10**6, 10**6)])
+
+
+def test_the_lines_of_a_ballot_are_written_together(story: Story) -> None:
+    story.open_cycle()
+    made = story.advance({"长者饭堂": 40_000, "夜间照明": 30_000})
+    with counted() as asked:
+        round_ = story.freeze()
+    assert sum(one.startswith("INSERT INTO round_project") for one in asked) <= 1
+    assert [(one.place, one.code, one.title, one.cost) for one in queries.projects(round_.id)] == [
+        (at, one.code, one.title, one.estimate) for at, one in enumerate(made, start=1)
+    ]

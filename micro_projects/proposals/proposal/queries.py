@@ -106,9 +106,11 @@ def _urgent(place_id: int) -> Executable:
 
 def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
     """A cycle's urgent orders whose project is not born yet."""
-    query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state == "urgent")
-    return db.session.scalars(query.where(notices.holding("E8", Proposal.id))).all()
+    urgent = [one.id for one in of_cycle(cycle_id, ("urgent",))]
+    if not urgent:
+        return []
+    query = select(Proposal).where(Proposal.id.in_(urgent), notices.holding("E8", Proposal.id))
+    return db.session.scalars(query).all()
 
 
 def states(cycle_id: int) -> set[str]:

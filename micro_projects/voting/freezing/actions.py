@@ -5,8 +5,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Sequence
 from datetime import datetime, timedelta
+from operator import attrgetter
 from typing import Any
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
@@ -137,8 +139,8 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = freezing_queries.candidates([cycle.id])[cycle.id]
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
-    require(not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     number = queries.next_number(cycle.place_id, cycle.id)
+    require(number == 1 or not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     for void in queries.of_cycle(cycle.id)[-1:] if number > 1 else ():
         require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
@@ -157,9 +159,8 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
     round_ = _round(cycle, subject, number, lines, roll.voters, now)
     db.session.add(round_)
     db.session.flush()
-    db.session.add_all(lines)
+    _keep(lines)
     enrolment.note(round_, roll)
-    db.session.flush()
     with followers_of([p.id for p in ready]), together():
         take_all([p for p in ready if p.state == "advanced"], "ballot", by=by, at=now, round=subject.code)
     journal.write(
@@ -229,6 +230,13 @@ def _line(
         withdrawn=False,
         official="",
     )
+
+
+def _keep(lines: Sequence[RoundProject]) -> None:
+    """By one statement: the session would send one for each line, to learn its key."""
+    columns = "round_id proposal_id code title text_hash place exclusive_group withdrawn official"
+    values = attrgetter(*columns.split(), "cost.fen")
+    bulk.put(RoundProject, f"{columns} cost", [values(line) for line in lines])
 
 
 def _round(
