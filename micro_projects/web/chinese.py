@@ -6,13 +6,17 @@ import re
 
 _HAN = "\u3400-\u9fff"
 _MARKS = "\u3000-\u303f\uff00-\uffef“”‘’…·—0-9 "
+_TEXT = rf"[^<>{_HAN}]*+[{_HAN}][^<>]*+"
 _PIECE = re.compile(
-    r"<(script|style|svg|textarea|title|select)\b.*?</\1>"
-    rf"|<([a-z][a-z0-9]*)([^<>]*)>([^<>]*[{_HAN}][^<>]*)(?=</\2>)"
-    rf"|(?<=>)[^<>]*[{_HAN}][^<>]*",
+    r"<(script|style|svg|textarea|title|select)\b.*?</\1(?=>)"
+    rf"|<([a-z][a-z0-9]*+)([^<>]*+)>({_TEXT})(?=</\2>)"
+    rf"|>{_TEXT}",
     re.S,
 )
-"""What is left as it is; an element with nothing but text; text beside elements."""
+"""What is left as it is; an element with nothing but text; text beside elements.
+
+Each begins at a bracket and takes no step back: every English page is searched from end to end.
+"""
 _RUN = re.compile(rf"[{_HAN}](?:[{_HAN}{_MARKS}]*[{_HAN}。！？；：，、）”])?")
 _LATIN = re.compile(r"[A-Za-z]{2}")
 

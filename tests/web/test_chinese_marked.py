@@ -15,6 +15,8 @@ from micro_projects.web.chinese import marked
         ("<p>Done by 福田公司, in use</p>", '<p>Done by <span lang="zh">福田公司</span>, in use</p>'),
         ("<p>路灯 <a>See it</a></p>", '<p><span lang="zh">路灯</span> <a>See it</a></p>'),
         ("<p><b>See</b> 路灯。</p>", '<p><b>See</b> <span lang="zh">路灯。</span></p>'),
+        ("<b>a<br>路灯</b>", '<b>a<br><span lang="zh">路灯</span></b>'),
+        ("<p><svg></svg>路灯</p>", '<p><svg></svg><span lang="zh">路灯</span></p>'),
         ('<a lang="zh">中文</a>', '<a lang="zh">中文</a>'),
         ('<input value="路灯"><p>a</p>', '<input value="路灯"><p>a</p>'),
         ("<title>路灯 · A</title>", "<title>路灯 · A</title>"),
