@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import hmac
+from functools import lru_cache
 from typing import Any
 
-from flask import current_app, request, url_for
-from flask_babel import gettext as _
+from flask import current_app, request
 
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.acting import me_or_none
-from micro_projects.web.language import language
+from micro_projects.web.language import catalogue, language
 
 SERVING = frozenset({"worker"})
 """Roles whose own work the counter is, unless held in a grid; everybody else reads how to be helped."""
@@ -22,14 +22,14 @@ _COMMUNITY_DEPTH = 3
 
 def frame() -> dict[str, Any]:
     """The frame's part of every template's context; no statement beyond who is signed in."""
-    who = me_or_none()
+    who, settings, url_for = me_or_none(), current_app.extensions["settings"], current_app.url_for
     return {
         "nav": _navigation(who),
-        "whose": _whose(who) if who else "",
+        "whose": _whose(str(current_app.secret_key), who.id) if who else "",
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
-        "demo": current_app.extensions["settings"].demo,
-        "base_url": current_app.extensions["settings"].base_url,
+        "demo": settings.demo,
+        "base_url": settings.base_url,
         "settings_url": url_for("front.preferences"),
         "sign_in_url": url_for("people.sign_in", next=_here()),
         "account_url": url_for("people.account"),
@@ -39,12 +39,14 @@ def frame() -> dict[str, Any]:
     }
 
 
-def _whose(who: Actor) -> str:
+@lru_cache(maxsize=1024)
+def _whose(key: str, person_id: int) -> str:
     """By which a tab tells one person's drafts from the next one's; it says nothing else."""
-    return hmac.digest(str(current_app.secret_key).encode(), f"draft {who.id}".encode(), "sha256").hex()[:12]
+    return hmac.digest(key.encode(), f"draft {person_id}".encode(), "sha256").hex()[:12]
 
 
 def _navigation(who: Actor | None) -> list[dict[str, Any]]:
+    _, url_for = catalogue().gettext, current_app.url_for
     items = [(_("首页"), url_for("front.home"))]
     if who is not None:
         mine = own_community(who)
@@ -54,7 +56,7 @@ def _navigation(who: Actor | None) -> list[dict[str, Any]]:
                 items.append((_("公示"), notices))
         items.append((_("工作台"), url_for("front.desk")))
         if letters := link("letters.inbox"):
-            items.append((_("来信 %(n)d", n=who.unread) if who.unread else _("来信"), letters))
+            items.append((_("来信 %(n)d") % {"n": who.unread} if who.unread else _("来信"), letters))
         if "admin" in who.roles:
             items.append((_("账号和角色"), url_for("people.administration")))
         if "auditor" in who.roles and (audit := link("audits.desk")):
@@ -79,4 +81,4 @@ def own_community(who: Actor) -> str:
 def _here() -> str:
     if request.method == "GET" and request.endpoint != "people.sign_in":
         return request.full_path.rstrip("?")
-    return url_for("front.home")
+    return current_app.url_for("front.home")

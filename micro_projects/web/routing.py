@@ -7,7 +7,9 @@ from functools import cached_property, lru_cache
 from typing import Any
 
 from flask import Flask, Request, has_request_context, request
+from flask.sessions import SecureCookieSessionInterface
 from flask.templating import Environment
+from itsdangerous import URLSafeTimedSerializer
 from werkzeug.routing import Rule
 
 from micro_projects.web.templating import Templates
@@ -38,11 +40,29 @@ class LazyRule(Rule):
         return build
 
 
+class _Sessions(SecureCookieSessionInterface):
+    """Flask's signed cookie. What signs it is made once, and again when the keys are others."""
+
+    _kept: tuple[object, URLSafeTimedSerializer | None] = (None, None)
+
+    def get_signing_serializer(self, app: Flask) -> URLSafeTimedSerializer | None:
+        """As Flask's."""
+        keys, kept = (app.secret_key, *(app.config["SECRET_KEY_FALLBACKS"] or ())), self._kept
+        if kept[0] != keys:
+            kept = self._kept = (keys, super().get_signing_serializer(app))
+        return kept[1]
+
+
 class Application(Flask):
     """Flask with our routes and templates, that remembers the paths it built last."""
 
     url_rule_class = LazyRule
     jinja_environment = Templates
+    session_interface = _Sessions()
+
+    def ensure_sync(self, func: Callable[..., Any]) -> Callable[..., Any]:
+        """No view and no hook is a coroutine: Flask would examine each of some twenty for every request."""
+        return func
 
     def create_jinja_environment(self) -> Environment:
         """It keeps all templates: there are more than the 400 that it would.

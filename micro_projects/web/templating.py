@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, MutableMapping
 from functools import lru_cache
+from types import BuiltinFunctionType, FunctionType, MethodType
 from typing import Any
 
 from flask import Flask, request
@@ -17,17 +18,25 @@ from markupsafe import Markup, escape
 
 from micro_projects.web.language import Counted, catalogue, language
 
+_FUNCTIONS = frozenset({FunctionType, MethodType, BuiltinFunctionType})
+
 
 class MacroContext(Context):
-    """Calls a macro, or `_`, at once; whatever else is called is asked first what it wants to be given."""
+    """Calls a macro, `_` or a plain function at once; whatever else is asked first what it wants to be given."""
 
     def call(__self, __obj: Any, *args: Any, **kwargs: Any) -> Any:  # noqa: N805 - as its base has it
         """Call `__obj` with what the template gives it."""
-        if __obj is not _gettext and type(__obj) is not Macro:
+        if __obj is _gettext or type(__obj) is Macro:
+            args = (__self.eval_ctx, *args)
+        elif type(__obj) not in _FUNCTIONS or hasattr(__obj, "jinja_pass_arg"):
             return super().call(__obj, *args, **kwargs)
-        kwargs.pop("_block_vars", None)
-        kwargs.pop("_loop_vars", None)
-        return __obj(__self.eval_ctx, *args, **kwargs)
+        if kwargs:
+            kwargs.pop("_block_vars", None)
+            kwargs.pop("_loop_vars", None)
+        try:
+            return __obj(*args, **kwargs)
+        except StopIteration:
+            return __self.environment.undefined("what was called has nothing more")
 
 
 @pass_eval_context

@@ -1,7 +1,8 @@
-"""A path that is remembered is the one that Flask would have built."""
+"""A path that is remembered is the one that Flask would have built; so is what signs a session."""
 
 import pytest
 from flask import Flask, url_for
+from itsdangerous import BadSignature
 
 ASKED = [
     ("front.community", {"place": "FT-LH"}),
@@ -32,3 +33,15 @@ def test_a_path_asked_for_again_is_not_built_again(app: Flask) -> None:
 def test_the_clock_and_commands_get_the_same_path_without_a_request(app: Flask) -> None:
     with app.app_context():
         assert url_for("front.cycle", place="FT-LH", year=2026, after=None) == "/c/FT-LH/2026"
+
+
+def test_a_session_holds_under_its_own_key_alone(app: Flask) -> None:
+    signer, first = app.session_interface.get_signing_serializer, app.secret_key
+    cookie = signer(app).dumps({"_user_id": "1:1"})
+    assert signer(app) is signer(app)
+    other = Flask("other")
+    other.secret_key = "another"
+    with pytest.raises(BadSignature):
+        signer(other).loads(cookie)
+    other.config["SECRET_KEY_FALLBACKS"] = [first]
+    assert signer(other).loads(cookie) == {"_user_id": "1:1"}

@@ -47,6 +47,24 @@ def test_a_macro_called_wrongly_says_so(app):
         app.jinja_env.from_string("{% macro one() %}{% endmacro %}{{ one(2) }}").render()
 
 
+@jinja2.pass_context
+def of_context(context, name):
+    return context[name]
+
+
+@jinja2.pass_environment
+def of_environment(environment):
+    return environment.autoescape
+
+
+def test_a_function_is_given_what_it_asks_for_and_no_more():
+    written = """{% block b %}{% for n in [1] %}{% set inner = 2 %}{{ plain(n, a=3) }}|{{ of_context("inner") }}|
+    {{- of_environment() }}|{{ "a b".split() }}|{{ first(nothing) is defined }}{% endfor %}{% endblock %}"""
+    template = Templates(Flask("ours"), autoescape=True).from_string(written)
+    given = {"of_context": of_context, "of_environment": of_environment, "first": next, "nothing": iter(())}
+    assert template.render(given, plain=lambda n, a: n + a) == "4|2|True|[&#39;a&#39;, &#39;b&#39;]|False"
+
+
 class Typed(str):
     """A text of another kind."""
 
