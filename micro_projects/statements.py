@@ -181,6 +181,14 @@ def _as_postgresql_reads(value: bytes | datetime) -> str:
     return rf"\x{value.hex()}" if isinstance(value, bytes) else value.isoformat()
 
 
+def fixed(value: int | str) -> ColumnElement[Any]:
+    """A number or a word of ours, written into the statement.
+
+    Bound, and compared as in the condition of an `index_where`, it has SQLite plan the whole statement at every use.
+    """
+    return literal_column(str(value) if isinstance(value, int) else "'" + value.replace("'", "''") + "'")
+
+
 def starts_with(column: Any, value: Any) -> ColumnElement[bool]:
     """`column.startswith`, for a value that is bound later: every character in it means itself."""
     return cast(ColumnElement[bool], func.substr(column, 1, func.length(value)) == value)

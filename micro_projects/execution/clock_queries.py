@@ -29,7 +29,7 @@ from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import BEING_ACCEPTED, REPORTED
 from micro_projects.execution.project.waiting import OF_RUNNING
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO
+from micro_projects.statements import fixed
 
 
 def to_report(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
@@ -55,7 +55,7 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
     kept = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
     query = select(Project.id, Project.retention_until).join(LedgerAccount, kept)
     over = (Project.retention_until <= today) & Project.state.not_in(BEING_ACCEPTED)
-    return query.where(LedgerAccount.balance > ZERO, over, ~told)
+    return query.where(LedgerAccount.balance > fixed(0), over, ~told)
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:

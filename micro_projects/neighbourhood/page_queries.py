@@ -14,11 +14,10 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.queries import OPEN, stands, unseen
 from micro_projects.neighbourhood.rules import HOLDING
-from micro_projects.statements import another, built_once
+from micro_projects.statements import another, built_once, fixed
 
 SHOWN = {
     "open": Matter.state.in_((*HOLDING, "costly", "proposed")),
@@ -177,7 +176,7 @@ def around(trouble: Matter, year: int) -> tuple[int, bool]:
         Cycle.id == paying.scalar_subquery(),
         Cycle.state == "open",
         LedgerAccount.kind == "urgent_reserve",
-        LedgerAccount.balance > ZERO,
+        LedgerAccount.balance > fixed(0),
     ).exists()
     row = db.session.execute(
         select(func.count(Matter.id), is_open).where(Matter.joined_id == trouble.id)

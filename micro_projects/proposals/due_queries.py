@@ -29,7 +29,7 @@ from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
-from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
+from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
 from micro_projects.statements import another
@@ -80,12 +80,12 @@ def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
 def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnElement[bool]:
     """That a cycle has submitted proposals in one of `states`."""
     count = ProposalCount
-    return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), count.proposals > 0)
+    return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), SOME)
 
 
 def _cycles_with(state: str) -> Select[int]:
     """Cycles that have submitted proposals in a state: `_some` would be asked of each cycle that there ever was."""
-    return select(ProposalCount.cycle_id).where(ProposalCount.in_state == state, ProposalCount.proposals > 0)
+    return select(ProposalCount.cycle_id).where(ProposalCount.in_state == state, SOME)
 
 
 def in_state(state: str) -> list[Waiting]:

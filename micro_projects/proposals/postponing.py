@@ -18,7 +18,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.due import Due, Job
-from micro_projects.proposals.listing.models import ProposalCount
+from micro_projects.proposals.listing.models import SOME, ProposalCount
 from micro_projects.web.show import ZONE
 
 _PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
@@ -37,7 +37,7 @@ def _untouched() -> ColumnElement[bool]:
     submitted = exists().where(
         ProposalCount.cycle_id == Phase.cycle_id,
         ProposalCount.in_state.not_in(_NOT_BY_RESIDENTS),
-        ProposalCount.proposals > 0,
+        SOME,
     )
     return ~submitted.correlate(Phase)
 

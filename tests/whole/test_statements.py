@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import sqlite3
+from contextlib import closing
+
 import pytest
 from flask import Flask
-from sqlalchemy import select
+from sqlalchemy import event, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
+from support.founded import PASSWORD
 from support.statements import VISITOR, counted
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
@@ -27,6 +31,37 @@ def test_a_proposals_page_keeps_it_in_every_state(app: Flask) -> None:
                 asked[path, state] = len(said)
     assert {state for _, state in asked} >= {"approved", "not_funded", "screened_out", "not_seconded"}
     assert not {page: n for page, n in asked.items() if n > VISITOR}
+
+
+def planned_again(database: str, asked: dict[str, tuple]) -> list[str]:
+    """Those of the questions that SQLite plans when they come a second time: while it plans, it asks for leave."""
+    leave, again = [], []
+    with closing(sqlite3.connect(database)) as connection:
+        connection.set_authorizer(lambda *what: leave.append(what) or sqlite3.SQLITE_OK)
+        for question in (one for one in asked if one.startswith(("SELECT", "WITH"))):
+            connection.execute(question, asked[question]).fetchall()
+            assert leave
+            leave.clear()
+            connection.execute(question, asked[question]).fetchall()
+            again += [question] if leave else []
+    return again
+
+
+def test_sqlite_plans_the_questions_of_everyday_pages_once(app: Flask) -> None:
+    """What the condition of a partial index names is compared with a `fixed` value."""
+    with app.app_context():
+        engine = db.engine
+    usual = {"SELECT id FROM place WHERE code > ? AND name > ? LIMIT ?": ("A", "", 1)}
+    if planned_again(engine.url.database, usual):
+        pytest.skip("this SQLite plans anew for any bound limit or range")
+    asked = {}
+    event.listen(engine, "before_cursor_execute", lambda *said: asked.setdefault(said[2], said[3]))
+    for login in ("resident01", "finance"):
+        client = app.test_client()
+        client.post("/sign-in", data={"login": login, "password": PASSWORD})
+        for path in ("/", "/desk", "/c/FT-LH", "/c/FT-LH/2026/proposals", "/proposals/FT-LH-2026-001"):
+            assert client.get(path).status_code == 200
+    assert planned_again(engine.url.database, asked) == []
 
 
 def test_the_count_counts(app: Flask) -> None:

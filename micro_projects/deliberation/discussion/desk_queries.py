@@ -21,7 +21,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import in_or_below
+from micro_projects.statements import fixed, in_or_below
 
 ANSWER = N_("答复居民提问：%(title)s")
 ANSWER_LATE = N_("答复居民提问，逾期%(days)d天：%(title)s")
@@ -101,7 +101,9 @@ def _merges(actor: Actor) -> list[DeskItem]:
         select(Merge.token, Merge.due_at, Proposal.title)
         .join(MergePart, MergePart.merge_id == Merge.id)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
-        .where(Merge.outcome == "open", MergePart.agreed.is_(None), Proposal.author_id == actor.person_id)
+        .where(
+            Merge.outcome == fixed("open"), MergePart.agreed.is_(None), Proposal.author_id == actor.person_id
+        )
         .order_by(Merge.id)
         .limit(MOST)
     )

@@ -12,6 +12,7 @@ from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, 
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import fixed
 
 
 def merges_over(now: datetime) -> list[tuple[int, datetime]]:
@@ -24,7 +25,7 @@ def merges_over(now: datetime) -> list[tuple[int, datetime]]:
         .correlate(Merge)
     )
     query = select(Merge.id, Merge.due_at, Merge.at).where(
-        Merge.outcome == "open", or_(Merge.due_at <= now, broken.exists())
+        Merge.outcome == fixed("open"), or_(Merge.due_at <= now, broken.exists())
     )
     rows = db.session.execute(query.order_by(Merge.id))
     return [(row[0], row[1] if row[1] <= now else row[2]) for row in rows]

@@ -23,7 +23,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Line, Standing
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, fixed
 
 
 class Summary(NamedTuple):
@@ -122,7 +122,7 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
     offer = (
         select(func.max(Merge.token))
         .join(MergePart, MergePart.merge_id == Merge.id)
-        .where(MergePart.proposal_id == Proposal.id, Merge.outcome == "open")
+        .where(MergePart.proposal_id == Proposal.id, Merge.outcome == fixed("open"))
     )
     hidden_too = (said.where(gone["comment"]), asked.where(gone["question"]))
     comments, questions, unanswered, *hidden = (

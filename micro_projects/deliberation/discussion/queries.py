@@ -14,6 +14,7 @@ from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.statements import fixed
 
 
 def merge(token: str) -> Merge:
@@ -52,7 +53,7 @@ def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
 def open_merges(ids: Sequence[int]) -> list[Merge]:
     """Open merges that any of the proposals is part of."""
     query = select(Merge).join(MergePart, MergePart.merge_id == Merge.id)
-    query = query.where(MergePart.proposal_id.in_(ids), Merge.outcome == "open")
+    query = query.where(MergePart.proposal_id.in_(ids), Merge.outcome == fixed("open"))
     return list(db.session.scalars(query.distinct().order_by(Merge.id)))
 
 

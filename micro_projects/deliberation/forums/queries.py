@@ -27,7 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once, starts_with
+from micro_projects.statements import another, built_once, fixed, starts_with
 
 COMING = ("called", "drawing", "open")
 
@@ -216,7 +216,7 @@ def of_person(forum_id: int, person_id: int) -> ForumParticipant | None:
     query = select(ForumParticipant).where(
         ForumParticipant.forum_id == forum_id,
         ForumParticipant.person_id == person_id,
-        ForumParticipant.state != "out",
+        ForumParticipant.state != fixed("out"),
     )
     return db.session.scalar(query.order_by(ForumParticipant.id.desc()).limit(1))
 

@@ -19,7 +19,7 @@ from micro_projects.disclosure.redactions.rules import NEVER, NO_REDACTION, OFFI
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, in_or_below
+from micro_projects.statements import built_once, fixed, in_or_below
 
 
 class Case(NamedTuple):
@@ -273,6 +273,6 @@ def on_desk(actor: Actor) -> Sequence[Redaction]:
         return []
     query = select(Redaction).where(
         in_or_below(Redaction.path, paths),
-        or_(Redaction.state == "requested", and_(Redaction.state == "hidden", appealed)),
+        or_(Redaction.state == fixed("requested"), and_(Redaction.state == fixed("hidden"), appealed)),
     )
     return db.session.scalars(query.order_by(Redaction.id)).all()

@@ -32,7 +32,7 @@ from micro_projects.execution.project.models import Contract, Contractor, Paymen
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
-from micro_projects.statements import built_once, in_or_below, starts_with
+from micro_projects.statements import built_once, fixed, in_or_below, starts_with
 from micro_projects.web.show import ZONE
 
 
@@ -79,13 +79,13 @@ def _to_check(actor: Actor) -> Executable:
             own | found_tied(actor.id),
         )
         .join(Contractor, Contractor.id == PayeeAccount.contractor_id)
-        .where(PayeeAccount.state == "entered", PayeeAccount.contractor_id.in_(works))
+        .where(PayeeAccount.state == fixed("entered"), PayeeAccount.contractor_id.in_(works))
     )
     others = (
         select(Pledge.name, SubjectRow.code, Pledge.number, *account, own)
         .join(Pledge, Pledge.id == PayeeAccount.pledge_id)
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
-        .where(PayeeAccount.state == "entered", in_places(actor))
+        .where(PayeeAccount.state == fixed("entered"), in_places(actor))
     )
     return union_all(firms, others).order_by("entered_at").limit(MOST)
 

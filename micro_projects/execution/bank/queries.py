@@ -34,7 +34,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another, built_once, in_or_below, starts_with
+from micro_projects.statements import another, built_once, fixed, in_or_below, starts_with
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger's acts that send money to a firm."""
@@ -68,7 +68,7 @@ def is_used_elsewhere(account: PayeeAccount) -> bool:
     other = another(PayeeAccount, "other")
     query = select(other.id).where(
         other.number_index == account.number_index,
-        other.state == "confirmed",
+        other.state == fixed("confirmed"),
         other.contractor_id != account.contractor_id,
     )
     return db.session.scalar(query.limit(1)) is not None
@@ -191,7 +191,7 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
     left = select(PaymentRequest.id).where(*only, ~exists().where(ordered))  # these first, not the ledger
     reversed_ = exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id)
-    changes = exists().where(waiting.contractor_id == Contractor.id, waiting.state == "entered")
+    changes = exists().where(waiting.contractor_id == Contractor.id, waiting.state == fixed("entered"))
     return (
         select(
             PaymentRequest.id,
@@ -223,7 +223,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
     """What the ledger gave back to contributors, in the columns of `left_to_order`."""
     account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
-    changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == "entered")
+    changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == fixed("entered"))
     went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", ~ordered).correlate(None)
     return (
         select(

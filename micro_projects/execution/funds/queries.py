@@ -20,7 +20,7 @@ from micro_projects.execution.funds.rules import SOURCES
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, fixed
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import COUNTED
 
@@ -223,7 +223,9 @@ def rests() -> Sequence[Rest]:
 def any_rest() -> Exists:
     """That there may be `rests`: money is reserved in a cycle with a D3. Sought among the accounts with money."""
     d3 = select(Notice.id).where(Notice.cycle_id == LedgerAccount.owner_id, Notice.kind == "D3").limit(1)
-    reserved = select(LedgerAccount.id).where(LedgerAccount.kind == "reserved", LedgerAccount.balance > ZERO)
+    reserved = select(LedgerAccount.id).where(
+        LedgerAccount.kind == "reserved", LedgerAccount.balance > fixed(0)
+    )
     return reserved.where(d3.scalar_subquery().is_not(None)).exists()
 
 
@@ -267,7 +269,7 @@ def _rests() -> Select[int, int, datetime | None]:
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(
             LedgerAccount.kind == "reserved",
-            LedgerAccount.balance > ZERO,
+            LedgerAccount.balance > fixed(0),
             over > Posting.at,
             ~waits,
             ~frozen(LedgerAccount.cycle_id),
@@ -316,7 +318,7 @@ def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     query = select(LedgerAccount.id).where(
         LedgerAccount.cycle_id == cycle_id,
         LedgerAccount.kind.in_(("reserved", "committed")),
-        LedgerAccount.balance > ZERO,
+        LedgerAccount.balance > fixed(0),
     )
     return or_(query.exists(), frozen(cycle_id))
 

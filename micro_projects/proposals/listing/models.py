@@ -4,6 +4,7 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.extensions import Base, add_trigger, index_where
+from micro_projects.statements import fixed
 
 
 class ProposalNumber(Base):
@@ -27,6 +28,9 @@ class ProposalCount(Base):
     in_state: Mapped[str] = mapped_column(primary_key=True)
     proposals: Mapped[int]
 
+
+SOME = ProposalCount.proposals > fixed(0)
+"""Of a `ProposalCount`, as its index says it."""
 
 _OWN = "FROM subject WHERE id = NEW.id AND cycle_id IS NOT NULL"
 _LEAVES = (

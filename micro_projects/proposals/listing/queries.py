@@ -9,7 +9,7 @@ from sqlalchemy import Executable, Select, exists, func, literal, null, select, 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import Base, db
-from micro_projects.proposals.listing.models import ProposalCount, ProposalNumber
+from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
 
@@ -20,7 +20,7 @@ STOPPED = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.ac
 def select_counts(cycle_id: int) -> Select[str, int]:
     """Each state that a cycle has submitted proposals in, and how many."""
     query = select(ProposalCount.in_state, ProposalCount.proposals)
-    return query.where(ProposalCount.cycle_id == cycle_id, ProposalCount.proposals > 0)
+    return query.where(ProposalCount.cycle_id == cycle_id, SOME)
 
 
 def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:

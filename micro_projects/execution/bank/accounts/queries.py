@@ -13,17 +13,18 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.project.models import Contract, Mending
 from micro_projects.extensions import db
+from micro_projects.statements import fixed
 
 
 def usable(account: Any, payee: Any) -> ColumnElement[bool]:
     """It is confirmed, in its payee's name of today, and its number was not erased with whoever entered it."""
     key = exists().where(PersonKey.person_id == account.person_id, PersonKey.wrapped.is_not(None))
-    return and_(account.state == "confirmed", account.holder == payee, key.correlate(account))
+    return and_(account.state == fixed("confirmed"), account.holder == payee, key.correlate(account))
 
 
 def counts(payee: Any) -> ColumnElement[bool]:
     """Of a `PayeeAccount` in a query: it is usable, or waits for its call."""
-    return (PayeeAccount.state == "entered") | usable(PayeeAccount, payee)
+    return (PayeeAccount.state == fixed("entered")) | usable(PayeeAccount, payee)
 
 
 def counting(

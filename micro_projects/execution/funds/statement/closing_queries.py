@@ -15,8 +15,8 @@ from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.statement.adding_up import Moved
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.extensions import db
-from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import another, built_once
+from micro_projects.kernel.money import Money
+from micro_projects.statements import another, built_once, fixed
 
 
 class Closed(NamedTuple):
@@ -117,7 +117,7 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
             SubjectRow.place_id == place_id,
             Cycle.year < before,
             LedgerAccount.kind == "carried",
-            LedgerAccount.balance > ZERO,
+            LedgerAccount.balance > fixed(0),
             ~taken.exists(),
         )
         .order_by(Cycle.year)
@@ -127,7 +127,7 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
 
 def ended_open() -> Sequence[Cycle]:
     """Cycles that ended, and whose year is not closed."""
-    closed = select(Closing.cycle_id).where(Closing.kind == "year")
+    closed = select(Closing.cycle_id).where(Closing.kind == fixed("year"))
     query = select(Cycle).where(Cycle.state == "ended", Cycle.id.not_in(closed))
     return db.session.scalars(query.order_by(Cycle.year, Cycle.id)).all()
 
