@@ -92,7 +92,7 @@ def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) 
 def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
     """Refused proposals about which the district may be asked once (P14)."""
     waiting = page_queries.refused(place_id)
-    until = {p.id: decision_actions.ask_until(p) for p in waiting}
+    until = decision_actions.ask_untils(waiting)
     passed_on = due_queries.asking_with_office([p.id for p in waiting if now >= until[p.id]])
     texts = queries.versions([p.id for p in waiting])
     return [

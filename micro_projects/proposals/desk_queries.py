@@ -21,7 +21,7 @@ from micro_projects.proposals import due_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
-from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.statements import built_once, in_or_below, starts_with
@@ -59,11 +59,19 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             if (p.state == "advanced" and paths) or (p.state in own_too and p.author_id == actor.person_id)
         ]
     )
+    rewrites = lost_days.ends_of(
+        {
+            p.id: add_working_days(rerun.at, rules.RERUN_DAYS, working_days)
+            for p, _cycle, _screening, rerun, *_ in rows
+            if rerun and p.author_id == actor.person_id
+        }
+    )
     items: list[DeskItem] = _appeals(actor, now)
-    for proposal, cycle, screening, rerun, appeal, ends_at in rows:
+    for proposal, cycle, screening, _rerun, appeal, ends_at in rows:
         moved_away = proposal.state == "draft" and actor.roll_entry(proposal.place_id) is None
         if proposal.author_id == actor.person_id and not moved_away:
-            items += _own(proposal, rerun, appeal, ends_at, now) or _owed(proposal, lacking.get(proposal.id))
+            own = _own(proposal, rewrites.get(proposal.id), appeal, ends_at, now)
+            items += own or _owed(proposal, lacking.get(proposal.id))
         since, days = {
             "seconded": (proposal.state_since, cycle.pack.screening_days),
             "selected": (ends_at, cycle.pack.approval_days),
@@ -168,7 +176,7 @@ def _appeals(actor: Actor, now: datetime) -> list[DeskItem]:
 
 def _own(
     proposal: Proposal,
-    rerun: Rerun | None,
+    rewrite_by: datetime | None,
     appeal: ScreeningAppeal | None,
     ends_at: datetime | None,
     now: datetime,
@@ -178,9 +186,9 @@ def _own(
     if proposal.state == "screened_out":
         may_appeal = appeal is None and (ends_at is None or now < ends_at)
         return [_item(APPEAL, "proposals.proposal", proposal, ends_at)] if may_appeal else []
-    if rerun is None or proposal.state == "advanced":
+    if rewrite_by is None or proposal.state == "advanced":
         return []
-    return [_item(AMEND, "proposals.proposal", proposal, queries.rerun_until(rerun))]
+    return [_item(AMEND, "proposals.proposal", proposal, rewrite_by)]
 
 
 def _owed(proposal: Proposal, lacking: DeskItem | None) -> list[DeskItem]:

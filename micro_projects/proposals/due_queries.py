@@ -127,12 +127,17 @@ def with_office(ids: Collection[int]) -> dict[int, datetime]:
 
 def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
     """Refusals of which the sub-district is to decide whether the district is asked, and by when: they do not lapse."""
+    query = select(Proposal.id, asking_limit()).where(Proposal.id.in_(ids))
+    return {one: until for one, until in db.session.execute(query) if until} if ids else {}
+
+
+def asking_limit() -> ColumnElement[datetime | None]:
+    """The same of a `Proposal`; NULL unless it lies there."""
     limit: Select[datetime | None] = calls("with_office", "proposal", "proposal.ask_district", Proposal.id)
     left = exists().where(
         JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
     )
-    query = select(Proposal.id, limit.scalar_subquery()).where(Proposal.id.in_(ids), ~left)
-    return {one: until for one, until in db.session.execute(query) if until} if ids else {}
+    return case((~left.correlate(Proposal), limit.scalar_subquery()))
 
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:

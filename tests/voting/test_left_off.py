@@ -141,7 +141,7 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     assert "可以带着附议再提" in client.get(address).text
     with counted() as asked:
         client.get(address)
-    assert len([one for one in asked if one.startswith("SELECT")]) <= VISITOR + 1  # why it is deferred
+    assert len([one for one in asked if one.startswith("SELECT")]) <= VISITOR
     until = cycles.phases(later.id)["proposing"].ends_at
     assert [queries.may_yet_be_carried(late, until - timedelta(seconds=n)) for n in (1, 0)] == [True, False]
     with story.app.test_request_context():

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
-from micro_projects.deliberation.discussion import council_actions, desk_queries, part, rules
+from micro_projects.deliberation.discussion import council_actions, desk_queries, page_queries, part, rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.photos import queries as photo_queries
@@ -63,6 +63,7 @@ price = opinion_queries.price
 
 ANSWERS = {
     ("legality", "proposal"): legality,
+    ("legality_rows", "proposal"): page_queries.legality_rows,
     ("price", "proposal"): price,
     ("agenda_due", "proposal.advance"): agenda_due,
     ("agenda_due_of", "proposal.advance"): agenda_due,

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal, select, union_all
 
 from micro_projects.community.people.models import Person
+from micro_projects.community.places.models import CalendarVersion
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart
@@ -17,6 +19,7 @@ from micro_projects.deliberation.discussion.visits import queries as visit_queri
 from micro_projects.deliberation.discussion.visits.models import SiteVisit, VisitReport
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
@@ -59,6 +62,7 @@ class Said(NamedTuple):
     price: Money | None
 
 
+@unpacks_until("visits")
 class Glance(NamedTuple):
     """A proposal's deliberation at a glance."""
 
@@ -68,13 +72,15 @@ class Glance(NamedTuple):
     """The conditions of the ballot."""
     first_d2: datetime | None
     visits: Visits = Visits()
+    calendar: int = 0
+    """The edition in force."""
 
 
 def glance(proposal: Proposal, now: datetime) -> Glance:
     """All of it: one statement."""
     assert proposal.cycle_id is not None
     summary, opinions, known, first = Summary(0, 0, 0, None), {}, {}, None
-    visits = Visits()
+    visits, calendar = Visits(), 0
     for row in (Row(*one) for one in db.session.execute(*_glance(now, proposal.id, proposal.cycle_id))):
         what, _, kind = row.kind.partition("/")
         if what == "said":
@@ -86,12 +92,12 @@ def glance(proposal: Proposal, now: datetime) -> Glance:
             if kind == "legality":
                 known[kind] = Standing(kind, row.version, bool(row.good), row.who, row.at)
         elif what == "D2":
-            first = row.at
+            first, calendar = row.at, row.version
         elif what == "visit":
             visits = visits._replace(**({"reported": row.version} if kind == "reported" else {kind: row.at}))
         else:
             known[what] = condition_rows.standing(row)
-    return Glance(summary, opinions, condition_rules.lines(known, proposal.version), first, visits)
+    return Glance(summary, opinions, condition_rules.lines(known, proposal.version), first, visits, calendar)
 
 
 @built_once
@@ -161,11 +167,19 @@ def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
+def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
+    """The newest legality opinion of each of these proposals, as rows of their check lists."""
+    newest = select(func.max(Opinion.id)).where(Opinion.proposal_id.in_(ids), Opinion.kind == "legality")
+    said = {"version": Opinion.version, "good": Opinion.favourable, "who": Opinion.given_by_told}
+    row = condition_rows.columns(Opinion.proposal_id, Opinion.kind, at=Opinion.at, **said)
+    return select(*row).where(Opinion.id.in_(newest.group_by(Opinion.proposal_id)))
+
+
 def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
     first = func.min(Notice.posted_at)
-    return select(*condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first)).where(
-        Notice.cycle_id == cycle_id, Notice.kind == "D2"
-    )
+    calendar = select(func.coalesce(func.max(CalendarVersion.id), 0)).scalar_subquery()
+    row = condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
+    return select(*row).where(Notice.cycle_id == cycle_id, Notice.kind == "D2")
 
 
 def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:

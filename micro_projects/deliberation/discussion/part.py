@@ -45,7 +45,7 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
             opinions=known.opinions,
             lines=known.lines if owes else [],
             freeze_days=cycle.pack.freeze_days,
-            freeze_by=condition_queries.freezes(cycle, known.first_d2) if owes else None,
+            freeze_by=condition_queries.freezes(cycle, known.first_d2, known.calendar) if owes else None,
             condition_names=condition_rules.CONDITIONS,
             condition_states=condition_rules.STATES,
             levels=condition_rules.LEVELS,

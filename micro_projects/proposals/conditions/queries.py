@@ -11,6 +11,7 @@ from sqlalchemy import Executable, select, union_all
 
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.extensions import db
@@ -26,22 +27,20 @@ from micro_projects.statements import built_once
 
 
 def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
-    """The four conditions of each proposal: two statements, whatever their number."""
+    """The four conditions of each proposal: one statement, whatever their number."""
     rows = list(proposals)
     ids = [p.id for p in rows]
     known: dict[int, dict[str, Standing]] = defaultdict(dict)
     if ids:
         for row in (Row(*one) for one in db.session.execute(*_rows_of(ids))):
             known[row.proposal_id][row.kind] = condition_rows.standing(row)
-        if calls.knows("legality", "proposal"):
-            for one, standing in calls("legality", "proposal", ids).items():
-                known[one]["legality"] = standing
     return {p.id: condition_rules.lines(known[p.id], p.version) for p in rows}
 
 
 @built_once
 def _rows_of(ids: Sequence[int]) -> Executable:
-    return union_all(condition_rows.risks(ids), condition_rows.promises(ids))
+    legality = [calls("legality_rows", "proposal", ids)] if calls.knows("legality_rows", "proposal") else []
+    return union_all(condition_rows.risks(ids), condition_rows.promises(ids), *legality)
 
 
 def unmet(proposal: Proposal) -> list[str]:
@@ -60,11 +59,11 @@ def freeze_by(cycle: Cycle) -> datetime | None:
     return freezes(cycle, first.posted_at if first else None)
 
 
-def freezes(cycle: Cycle, first_d2: datetime | None) -> datetime | None:
-    """The same, when the first D2 is known."""
+def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datetime | None:
+    """The same, when the first D2 is known, and perhaps the calendar's edition in force."""
     if first_d2 is None:
         return None
-    return places.due_after(first_d2, cycle.pack.freeze_days)
+    return add_working_days(first_d2, cycle.pack.freeze_days, places.edition(str(calendar)))
 
 
 class Assessed(NamedTuple):

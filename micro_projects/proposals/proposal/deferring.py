@@ -16,9 +16,10 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import due_queries
-from micro_projects.proposals.proposal import letters, queries
+from micro_projects.proposals.proposal import letters, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.proposals.proposal.page_queries import sheet
 from micro_projects.web.sentence import Sentence, say
 
 BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
@@ -40,13 +41,11 @@ NOT_FOR_CONDITIONS = (EXCLUDED, NO_LIST[EXCLUDED], COUNTED)
 """Reasons that meeting the conditions does not take away."""
 
 
-def why(proposal: Proposal) -> Sentence | None:
-    """The reason of the newest deferral; None when it is not deferred."""
+def why(proposal: Proposal, deferral: str | None = None) -> Sentence | None:
+    """The reason of the newest deferral, whose facts a `Sheet` has read already; None when it is not deferred."""
     if proposal.state != "deferred":
         return None
-    history = journal.history(proposal.ref)
-    steps = [e for e in history if e.act in ("proposal.defer", "proposal.defer_again")]
-    facts: Any = canonical.load(steps[-1].facts.encode()) if steps else {}
+    facts: Any = canonical.load((deferral or sheet(proposal.code).deferral or "{}").encode())
     instead = NO_LIST if facts.get("no_list") else {}
     if facts.get("excluded"):
         return say(instead.get(EXCLUDED, EXCLUDED))
@@ -57,13 +56,15 @@ def why(proposal: Proposal) -> Sentence | None:
     before = facts.get("from")
     if before == "selected":
         return say(RESULT_UPHELD)
-    voted = [e.at for e in history if e.act == "proposal.advance"]
-    reason = _left_off(proposal, voted, steps[-1].at) if before == "advanced" else say(BY_COUNCIL)
+    reason = _left_off(proposal) if before == "advanced" else say(BY_COUNCIL)
     return replace(reason, msgid=instead.get(reason.msgid, reason.msgid))
 
 
-def _left_off(proposal: Proposal, voted: list[datetime], then: datetime) -> Sentence:
+def _left_off(proposal: Proposal) -> Sentence:
     """What kept it off the list when that was fixed; a notice from before the last vote is none."""
+    history = journal.history(proposal.ref)
+    voted = [e.at for e in history if e.act == "proposal.advance"]
+    then = [e.at for e in history if e.act in rules.DEFERRALS][-1]
     held = holds.at(proposal.id, "D2", then)
     if held:
         return say(OBJECTED, codes={"names": [one.code for one in held]})

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from datetime import datetime
 
 from sqlalchemy import ScalarSelect, select
@@ -23,7 +23,13 @@ def made_up(ids: Collection[int]) -> dict[int, datetime]:
 
 def end_of(proposal_id: int, until: datetime) -> datetime:
     """The end of a time to rewrite or to ask the district that was first given `until` then."""
-    return max(until, made_up([proposal_id]).get(proposal_id, until))
+    return ends_of({proposal_id: until})[proposal_id]
+
+
+def ends_of(first_given: Mapping[int, datetime]) -> dict[int, datetime]:
+    """The same of several, by proposal: one statement."""
+    longer = made_up(list(first_given))
+    return {one: max(until, longer.get(one, until)) for one, until in first_given.items()}
 
 
 def newest() -> ScalarSelect[str]:

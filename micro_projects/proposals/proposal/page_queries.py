@@ -10,6 +10,7 @@ from sqlalchemy import (
     ColumnElement,
     CompoundSelect,
     Executable,
+    ScalarSelect,
     Select,
     Text,
     case,
@@ -32,7 +33,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.proposals.due_queries import d3_let_go, round_over
+from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
@@ -241,6 +242,10 @@ class Sheet(NamedTuple):
     counted: bool | None = None
     """Of a deferred one: whether its cycle's vote is counted."""
     carry_until: datetime | None = None
+    deferral: str | None = None
+    """The facts of its newest deferral."""
+    office_asks_by: datetime | None = None
+    """Of a refused one: `due_queries.asking_limit`."""
 
 
 def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
@@ -287,6 +292,8 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
             case((Proposal.state == "deferred", round_over(Cycle.id))),
             case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year))),
+            case((Proposal.state == "deferred", _deferral())),
+            case((Proposal.state == "refused", asking_limit())),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)
@@ -306,6 +313,12 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
         .outerjoin(copied, copied.id == Proposal.copied_from_id)
         .where(named.kind == "proposal", named.code == code)
     )
+
+
+def _deferral() -> ScalarSelect[str]:
+    query = select(JournalEntry.facts).order_by(JournalEntry.id.desc()).limit(1).correlate(Proposal)
+    query = query.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act.in_(rules.DEFERRALS))
+    return query.scalar_subquery()
 
 
 class Past(NamedTuple):

@@ -195,6 +195,7 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
+DEFERRALS = ("proposal.defer", "proposal.defer_again")
 UNDER_WAY = ("screened_in", "deliberating", "advanced")
 """Those of them that a round after a void one may still take up, and that no later cycle carries on."""
 MAY_OWE = ("screened_in", "deliberating", "deferred", "advanced")

@@ -19,7 +19,6 @@ from micro_projects.disclosure.objections.holds import Held
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import due_queries
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.proposal import lost_days, page_queries, queries, rules
@@ -243,10 +242,8 @@ def first_sentence(
         text = SCREENING_LATE
     elif sheet.proposal.state == "selected" and until is not None:
         text = APPROVAL_LATE if until <= now else APPROVAL_DUE
-    elif sheet.proposal.state == "refused" and (
-        office := due_queries.asking_with_office([sheet.proposal.id])
-    ):
-        text, facts["until"] = ASK_WITH_OFFICE, office[sheet.proposal.id]
+    elif sheet.proposal.state == "refused" and sheet.office_asks_by:
+        text, facts["until"] = ASK_WITH_OFFICE, sheet.office_asks_by
     elif sheet.carried_to:
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
@@ -10,6 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.rules import HELD, NO_NOTICE
@@ -99,6 +101,16 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
 def ask_until(proposal: Proposal) -> datetime:
     """Until when the council may ask the district."""
     return lost_days.end_of(proposal.id, _first_given(proposal))
+
+
+def ask_untils(refused: Sequence[Proposal]) -> dict[int, datetime]:
+    """The same of several, by id: the calendar, each cycle and the days made up are read once."""
+    if not refused:
+        return {}
+    working_days, of_cycle = places.calendar(), {p.cycle_id: p for p in refused}
+    days = {one: queries.cycle_of(p).pack.refusal_days for one, p in of_cycle.items()}
+    first = {p.id: add_working_days(p.state_since, days[p.cycle_id], working_days) for p in refused}
+    return lost_days.ends_of(first)
 
 
 def _first_given(proposal: Proposal) -> datetime:
