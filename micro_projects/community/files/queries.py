@@ -6,7 +6,7 @@ from base64 import b64encode
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, func, null, select
+from sqlalchemy import ColumnElement, Executable, Select, func, null, select
 from sqlalchemy.orm import load_only
 
 from micro_projects.community.files import rules, storage
@@ -92,7 +92,12 @@ def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
     wanted = {i for i in ids if i is not None}
     if not wanted:
         return {}
-    return {row.id: row for row in db.session.scalars(select(File).where(File.id.in_(wanted)))}
+    return {row.id: row for row in db.session.scalars(*_by_ids(list(wanted)))}
+
+
+@built_once
+def _by_ids(ids: list[int]) -> Select[File]:
+    return select(File).where(File.id.in_(ids))
 
 
 def of_subject(subject_id: int, *, public_only: bool = True) -> Sequence[File]:

@@ -81,7 +81,14 @@ class Shown(NamedTuple):
 
 def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
     """A person's messages, newest first, before an id (0: from the newest)."""
-    query = (
+    query, given = _inbox(person_id, limit)
+    rows = db.session.execute(query.where(Letter.id < before) if before else query, given)
+    return [Shown(r[0], r[1], r[2], canonical.load(r[3].encode()), r[4], r[5], r[6]) for r in rows]
+
+
+@built_once
+def _inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
+    return (
         select(
             Letter.id,
             Letter.at,
@@ -93,11 +100,9 @@ def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
         )
         .outerjoin(SubjectRow, SubjectRow.id == Letter.subject_id)
         .where(Letter.person_id == person_id)
+        .order_by(Letter.id.desc())
+        .limit(limit)
     )
-    if before:
-        query = query.where(Letter.id < before)
-    rows = db.session.execute(query.order_by(Letter.id.desc()).limit(limit))
-    return [Shown(r[0], r[1], r[2], canonical.load(r[3].encode()), r[4], r[5], r[6]) for r in rows]
 
 
 def titles(subjects: Iterable[Subject]) -> dict[int, str]:

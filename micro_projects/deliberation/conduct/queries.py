@@ -6,11 +6,12 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, and_, or_, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, or_, select
 
 from micro_projects.deliberation.conduct.models import Contribution, WordsDecision, WordsReview
 from micro_projects.deliberation.conduct.rules import HIDING, Hidden
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 
 def newest_of(person_id: int, most: int) -> list[datetime]:
@@ -54,7 +55,23 @@ class Standing(NamedTuple):
 
 def standing_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Standing]:
     """How contributions of several kinds stand: one statement."""
-    query = (
+    stand: dict[tuple[str, int], Standing] = {}
+    asked = _standing_of_one(*next(iter(wanted.items()))) if len(wanted) == 1 else None
+    rows = db.session.execute(*asked) if asked else db.session.execute(_standing(wanted))
+    for row in rows:
+        review: WordsReview | None = row[1]
+        why = _why(review, row[2]) if review is not None else None
+        stand[row[0].kind, row[0].said_id] = Standing(row[0].token, why)
+    return stand
+
+
+@built_once
+def _standing_of_one(kind: str, ids: Sequence[int]) -> Executable:
+    return _standing({kind: ids})
+
+
+def _standing(wanted: Mapping[str, Sequence[int]]) -> Executable:
+    return (
         select(Contribution, WordsReview, WordsDecision)
         .outerjoin(
             WordsReview,
@@ -67,12 +84,6 @@ def standing_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], St
         )
         .where(_any_of(Contribution, wanted))
     )
-    stand: dict[tuple[str, int], Standing] = {}
-    for row in db.session.execute(query):
-        review: WordsReview | None = row[1]
-        why = _why(review, row[2]) if review is not None else None
-        stand[row[0].kind, row[0].said_id] = Standing(row[0].token, why)
-    return stand
 
 
 def contributed(token: str) -> Contribution | None:

@@ -219,21 +219,31 @@ def logs() -> Sequence[Log]:
 
 def log(code: str) -> Log:
     """The log of that code; refused (404) when there is none."""
-    return found(db.session.scalar(select(Log).where(Log.code == code)), NO_LOG)
+    return found(db.session.scalars(*_log(code)).first(), NO_LOG)
+
+
+@built_once
+def _log(code: str) -> Select[Log]:
+    return select(Log).where(Log.code == code)
 
 
 def entries(
     log_id: int, before: int | None, limit: int, kind: str = "", path: str = ""
 ) -> Sequence[LogEntry]:
     """A log's entries, newest first, before an index; only of a kind, only below a path."""
-    query = select(LogEntry).where(LogEntry.log_id == log_id)
+    query, given = _entries(log_id, limit)
     if kind:
         query = query.where(LogEntry.kind == kind)
     if path:
         query = query.where(LogEntry.path.startswith(path, autoescape=True))
     if before is not None:
         query = query.where(LogEntry.index < before)
-    return db.session.scalars(query.order_by(LogEntry.index.desc()).limit(limit)).all()
+    return db.session.scalars(query, given).all()
+
+
+@built_once
+def _entries(log_id: int, limit: int) -> Select[LogEntry]:
+    return select(LogEntry).where(LogEntry.log_id == log_id).order_by(LogEntry.index.desc()).limit(limit)
 
 
 class Leaf(NamedTuple):

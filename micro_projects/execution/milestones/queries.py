@@ -7,14 +7,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.execution.project.models import Evidence, EvidenceFile, Milestone, MilestoneCheck, Project
 from micro_projects.extensions import db
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 
 class Attached(NamedTuple):
@@ -57,32 +57,46 @@ def gathered(milestone_id: int) -> Sequence[Attached]:
 def shown(milestone_id: int) -> Sequence[Shown]:
     """All that was shown and said about a milestone, oldest first: three statements."""
     attached: dict[int | None, list[Attached]] = defaultdict(list)
-    files = (
+    for row in db.session.execute(*_attached(milestone_id)):
+        attached[row[0].evidence_id].append(Attached(*row))
+    rows = [
+        Shown(e.at, "evidence", None, e.text, name, None, attached[e.id])
+        for e, name in db.session.execute(*_evidence(milestone_id))
+    ]
+    rows += [
+        Shown(c.at, c.kind, c.passed, c.text, name, photo)
+        for c, name, photo in db.session.execute(*_checks(milestone_id))
+    ]
+    return sorted(rows, key=lambda row: row.at)
+
+
+@built_once
+def _attached(milestone_id: int) -> Select[EvidenceFile, File]:
+    return (
         select(EvidenceFile, File)
         .join(File, File.id == EvidenceFile.file_id)
         .where(EvidenceFile.milestone_id == milestone_id, EvidenceFile.evidence_id.is_not(None))
+        .order_by(File.id)
     )
-    for row in db.session.execute(files.order_by(File.id)):
-        attached[row[0].evidence_id].append(Attached(*row))
-    evidence = (
+
+
+@built_once
+def _evidence(milestone_id: int) -> Select[Evidence, str]:
+    return (
         select(Evidence, Person.public_name)
         .join(Person, Person.id == Evidence.by_id)
         .where(Evidence.milestone_id == milestone_id)
     )
-    checks = (
+
+
+@built_once
+def _checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
+    return (
         select(MilestoneCheck, Person.public_name, File)
         .join(Person, Person.id == MilestoneCheck.by_id)
         .outerjoin(File, File.id == MilestoneCheck.file_id)
         .where(MilestoneCheck.milestone_id == milestone_id)
     )
-    rows = [
-        Shown(e.at, "evidence", None, e.text, name, None, attached[e.id])
-        for e, name in db.session.execute(evidence)
-    ]
-    rows += [
-        Shown(c.at, c.kind, c.passed, c.text, name, photo) for c, name, photo in db.session.execute(checks)
-    ]
-    return sorted(rows, key=lambda row: row.at)
 
 
 def handed_in(milestone_id: int) -> int:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import case, func, or_, select
+from sqlalchemy import Executable, Select, case, func, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.log import queries as notices
@@ -27,7 +27,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 
 def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
@@ -53,14 +53,14 @@ def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
     """Drawings first, then the bill of quantities, then the rest: one statement."""
     if invitation is None:
         return []
-    query = (
-        select(ProcurementFile.what, File)
-        .join(File, File.id == ProcurementFile.file_id)
-        .where(ProcurementFile.procurement_id == invitation.id)
-    )
-    return sorted(
-        (Paper(*row) for row in db.session.execute(query)), key=lambda one: list(PAPERS).index(one.what)
-    )
+    papers = (Paper(*row) for row in db.session.execute(*_papers_of(invitation.id)))
+    return sorted(papers, key=lambda one: list(PAPERS).index(one.what))
+
+
+@built_once
+def _papers_of(procurement_id: int) -> Select[str, File]:
+    query = select(ProcurementFile.what, File).join(File, File.id == ProcurementFile.file_id)
+    return query.where(ProcurementFile.procurement_id == procurement_id)
 
 
 def papers_that_hold(before: Procurement | None) -> Sequence[Paper]:
@@ -100,18 +100,23 @@ def running_keys() -> set[bytes]:
 
 def ties(procurement_id: int) -> Sequence[BidderTie]:
     """What was found to tie an invitation's bidders, as it was found."""
-    query = select(BidderTie).where(BidderTie.procurement_id == procurement_id)
-    return db.session.scalars(query.order_by(BidderTie.id)).all()
+    return db.session.scalars(*_ties(procurement_id)).all()
+
+
+@built_once
+def _ties(procurement_id: int) -> Select[BidderTie]:
+    return select(BidderTie).where(BidderTie.procurement_id == procurement_id).order_by(BidderTie.id)
 
 
 def awarded_before(procurement_id: int) -> set[int]:
     """Quotations of an invitation whose award fell: they are not chosen again."""
+    return set(db.session.scalars(*_awarded_before(procurement_id)))
+
+
+@built_once
+def _awarded_before(procurement_id: int) -> Executable:
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
-    return set(
-        db.session.scalars(
-            query.where(Quotation.procurement_id == procurement_id, Award.cancelled_at.is_not(None))
-        )
-    )
+    return query.where(Quotation.procurement_id == procurement_id, Award.cancelled_at.is_not(None))
 
 
 def fell_by_suspension(procurement_id: int) -> set[int]:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, exists, func, select
+from sqlalchemy import Executable, Select, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -66,13 +66,21 @@ def penalty(contract: Contract, now: datetime) -> Penalty:
 
 def waiver(contract: Contract) -> PenaltyWaiver | None:
     """How a contract's penalty was lowered last: while it ran, or by whatever its account was settled with."""
+    asked = _waiver(contract.project_id, contract.at, contract.ended_at, ended=contract.ended_at is not None)
+    return db.session.scalars(*asked).first()
+
+
+@built_once
+def _waiver(
+    project_id: int, since: datetime, until: datetime | None, *, ended: bool
+) -> Select[PenaltyWaiver]:
     settled_with = exists().where(
-        Settlement.project_id == contract.project_id, Settlement.penalty <= PenaltyWaiver.stands
+        Settlement.project_id == project_id, Settlement.penalty <= PenaltyWaiver.stands
     )
-    own = PenaltyWaiver.at >= contract.at
-    of_it = own & (PenaltyWaiver.at <= contract.ended_at) if contract.ended_at else own | settled_with
-    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == contract.project_id, of_it)
-    return db.session.scalar(query.order_by(PenaltyWaiver.id.desc()).limit(1))
+    own = PenaltyWaiver.at >= since
+    of_it = own & (PenaltyWaiver.at <= until) if ended else own | settled_with
+    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == project_id, of_it)
+    return query.order_by(PenaltyWaiver.id.desc()).limit(1)
 
 
 def delay(contract: Contract, now: datetime) -> Delay:
@@ -165,22 +173,7 @@ class Worked(NamedTuple):
 
 def worked_before(contract: Contract) -> list[Worked]:
     """A project's earlier contracts, oldest first: one statement."""
-    verified = (Milestone.contract_id == Contract.id, Milestone.state == "verified")
-    released = (PaymentRequest.contract_id == Contract.id, PaymentRequest.state == "released")
-    varied = select(func.sum(Variation.amount)).join(Milestone, Milestone.id == Variation.milestone_id)
-    sums = (
-        select(func.sum(Milestone.weight)).where(*verified),
-        select(func.sum(Milestone.amount)).where(*verified),
-        varied.where(*verified, Variation.state == "effective"),
-        select(func.sum(PaymentRequest.amount)).where(*released, PaymentRequest.kind == "advance"),
-        select(func.sum(PaymentRequest.amount)).where(*released, PaymentRequest.kind == "milestone"),
-    )
-    query = (
-        select(Contract, Contractor.name, *(one.correlate(Contract).scalar_subquery() for one in sums))
-        .join(Contractor, Contractor.id == Contract.contractor_id)
-        .where(Contract.project_id == contract.project_id, Contract.id < contract.id)
-    )
-    rows: Any = db.session.execute(query.order_by(Contract.id))
+    rows: Any = db.session.execute(*_worked_before(contract.project_id, contract.id))
     return [
         Worked(
             one,
@@ -192,6 +185,26 @@ def worked_before(contract: Contract) -> list[Worked]:
         )
         for one, firm, done, worth, more, advanced, paid in rows
     ]
+
+
+@built_once
+def _worked_before(project_id: int, contract_id: int) -> Executable:
+    verified = (Milestone.contract_id == Contract.id, Milestone.state == "verified")
+    released = (PaymentRequest.contract_id == Contract.id, PaymentRequest.state == "released")
+    varied = select(func.sum(Variation.amount)).join(Milestone, Milestone.id == Variation.milestone_id)
+    sums = (
+        select(func.sum(Milestone.weight)).where(*verified),
+        select(func.sum(Milestone.amount)).where(*verified),
+        varied.where(*verified, Variation.state == "effective"),
+        select(func.sum(PaymentRequest.amount)).where(*released, PaymentRequest.kind == "advance"),
+        select(func.sum(PaymentRequest.amount)).where(*released, PaymentRequest.kind == "milestone"),
+    )
+    return (
+        select(Contract, Contractor.name, *(one.correlate(Contract).scalar_subquery() for one in sums))
+        .join(Contractor, Contractor.id == Contract.contractor_id)
+        .where(Contract.project_id == project_id, Contract.id < contract_id)
+        .order_by(Contract.id)
+    )
 
 
 class Plan(NamedTuple):
@@ -244,6 +257,14 @@ def _released_at_draft(contract: Contract) -> Select[Any]:
 
 def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
     """In fen: the advance, the milestones, the variations, what is asked for, what is released."""
+    query, given = _sums(contract_id)
+    if further:
+        query = query.add_columns(*(one.scalar_subquery() for one in further))
+    return [_fen(value) for value in db.session.execute(query, given).one()]
+
+
+@built_once
+def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
     planned = select(func.sum(Milestone.amount)).where(Milestone.contract_id == contract_id)
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"
@@ -256,11 +277,9 @@ def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
         varied,
         asked.where(PaymentRequest.state.not_in(VOID_PAYMENTS)),
         asked.where(PaymentRequest.state == "released"),
-        *further,
     )
     query = select(Contract.advance, *(one.scalar_subquery() for one in sums))
-    row: Any = db.session.execute(query.where(Contract.id == contract_id)).one()
-    return [_fen(value) for value in row]
+    return query.where(Contract.id == contract_id)
 
 
 def _fen(value: object) -> int:
@@ -283,14 +302,18 @@ def points(draft_id: int) -> Sequence[SettlementPoint]:
 
 def drafted(project_id: int) -> tuple[SettlementDraft | None, list[SettlementPoint]]:
     """The draft with what the contractor disagrees about: one statement."""
-    query = (
+    rows: Any = db.session.execute(*_drafted(project_id)).all()
+    return (rows[0][0] if rows else None), [row[1] for row in rows if row[1] is not None]
+
+
+@built_once
+def _drafted(project_id: int) -> Executable:
+    return (
         select(SettlementDraft, SettlementPoint)
         .outerjoin(SettlementPoint, SettlementPoint.draft_id == SettlementDraft.id)
         .where(SettlementDraft.project_id == project_id)
         .order_by(SettlementPoint.id)
     )
-    rows: Any = db.session.execute(query).all()
-    return (rows[0][0] if rows else None), [row[1] for row in rows if row[1] is not None]
 
 
 HAD_A_HAND = JournalEntry.act.not_in(
@@ -319,10 +342,14 @@ def came_back(project_id: int) -> dict[int, Money]:
 
 def given_back(project_id: int) -> dict[str, Money]:
     """Where the remainder of a project went so far, by kind of account: one statement."""
-    query = (
+    return {row[0]: Money(_fen(row[1])) for row in db.session.execute(*_given_back(project_id))}
+
+
+@built_once
+def _given_back(project_id: int) -> Executable:
+    return (
         select(LedgerAccount.kind, func.sum(Posting.amount))
         .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)
         .where(Posting.subject_id == project_id, Posting.act == "settle")
         .group_by(LedgerAccount.kind)
     )
-    return {row[0]: Money(_fen(row[1])) for row in db.session.execute(query)}

@@ -44,7 +44,10 @@ def asked(code: str) -> Any:
 
 
 def _asked(code: str, refused: Refused | None = None) -> Any:
-    project, made = _mine(code)
+    return _listed(*_mine(code), refused)
+
+
+def _listed(project: Project, made: Evaluation, refused: Refused | None) -> Any:
     page = render_template(
         "supervision/evaluations/asked.html",
         project=project,
@@ -81,7 +84,7 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
     project, made = _mine(code)
     one = queries.being_called(made.id, me().id, now() - CALL_AGAIN)
     if one is None:
-        return _asked(code, refused)
+        return _listed(project, made, refused)
     if _shown_rank() not in (None, one.rank):  # what was ticked is somebody else's
         form = Answer(formdata=None)
     person = db.session.get_one(RollEntry, one.entry_id).person_id

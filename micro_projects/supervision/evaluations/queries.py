@@ -16,7 +16,7 @@ from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as point_queries
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
@@ -31,8 +31,13 @@ from micro_projects.supervision.oversight.supervisors.supervision_actions import
 
 def newest(project_id: int) -> Evaluation | None:
     """A project's newest evaluation."""
+    return db.session.scalars(*_newest(project_id)).first()
+
+
+@built_once
+def _newest(project_id: int) -> Select[Evaluation]:
     query = select(Evaluation).where(Evaluation.project_id == project_id)
-    return db.session.scalar(query.order_by(Evaluation.number.desc()).limit(1))
+    return query.order_by(Evaluation.number.desc()).limit(1)
 
 
 # -- whom it was built for --------------------------------------------------------------------------------

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from sqlalchemy import Executable, func, or_, select
+from sqlalchemy import Executable, Select, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
@@ -57,19 +57,32 @@ def threads(
     proposal_id: int, before: int, limit: int, viewer: int | None, stance: str | None = None
 ) -> list[Spoken]:
     """Comments with their first replies, newest first, before an id (0: from the newest): four statements."""
-    answered = another(Comment, "answered")
-    count = select(func.count()).where(answered.parent_id == Comment.id).correlate(Comment).scalar_subquery()
-    query = (
-        select(Comment, Person.public_name, count)
-        .join(Person, Person.id == Comment.author_id)
-        .where(Comment.proposal_id == proposal_id, Comment.parent_id.is_(None))
-    )
+    query, given = _threads(proposal_id, limit)
     if stance is not None:
         query = query.where(Comment.stance == stance)
     if before:
         query = query.where(Comment.id < before)
-    rows = [(r[0], r[1], r[2]) for r in db.session.execute(query.order_by(Comment.id.desc()).limit(limit))]
+    rows = [(r[0], r[1], r[2]) for r in db.session.execute(query, given)]
     return _with_replies(rows, _first_replies([row[0].id for row in rows]), viewer)
+
+
+@built_once
+def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
+    answered = another(Comment, "answered")
+    count = select(func.count()).where(answered.parent_id == Comment.id).correlate(Comment).scalar_subquery()
+    return (
+        select(Comment, Person.public_name, count)
+        .join(Person, Person.id == Comment.author_id)
+        .where(Comment.proposal_id == proposal_id, Comment.parent_id.is_(None))
+        .order_by(Comment.id.desc())
+        .limit(limit)
+    )
+
+
+@built_once
+def _texts_of(ids: Sequence[int]) -> Select[CommentText]:
+    query = select(CommentText).where(CommentText.comment_id.in_(ids))
+    return query.order_by(CommentText.comment_id, CommentText.number)
 
 
 def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spoken:
@@ -109,8 +122,7 @@ def _with_replies(
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
     standing = conduct.standing_of({"comment": ids})
     texts: dict[int, list[CommentText]] = {one: [] for one in ids}
-    query = select(CommentText).where(CommentText.comment_id.in_(ids))
-    for text in db.session.scalars(query.order_by(CommentText.comment_id, CommentText.number)):
+    for text in db.session.scalars(*_texts_of(ids)):
         texts[text.comment_id].append(text)
 
     def spoken(comment: Comment, name: str, more: int = 0, under: tuple[Spoken, ...] = ()) -> Spoken:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import ColumnElement, and_, or_, select
+from sqlalchemy import ColumnElement, Select, and_, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.conduct.models import Contribution
@@ -12,14 +12,20 @@ from micro_projects.deliberation.conduct.queries import author_if_hidden
 from micro_projects.deliberation.discussion.photos.models import SaidPhoto
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import built_once
 
 
 def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str, int], File]:
     """By kind and id: one statement."""
+    return {(kind, said): file for kind, said, file in db.session.execute(*_beside(comments, questions))}
+
+
+@built_once
+def _beside(comments: Sequence[int], questions: Sequence[int]) -> Select[str, int, File]:
     wanted = (("comment", comments), ("question", questions))
     those = or_(*(and_(SaidPhoto.kind == kind, SaidPhoto.said_id.in_(ids)) for kind, ids in wanted))
     query = select(SaidPhoto.kind, SaidPhoto.said_id, File).join(File, File.id == SaidPhoto.file_id)
-    return {(kind, said): file for kind, said, file in db.session.execute(query.where(those))}
+    return query.where(those)
 
 
 def of(kind: str, said_id: int) -> File | None:

@@ -59,9 +59,13 @@ class Asked:
 
 def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list[Asked]:
     """A proposal's questions, unanswered first, oldest first: two statements."""
+    return _standing([Asked(*row) for row in db.session.execute(*_of_proposal(proposal_id, limit))], viewer)
+
+
+@built_once
+def _of_proposal(proposal_id: int, limit: int) -> Executable:
     query = _asked().where(Question.proposal_id == proposal_id)
-    rows = db.session.execute(query.order_by(Answer.at.is_not(None), Question.id).limit(limit))
-    return _standing([Asked(*row) for row in rows], viewer)
+    return query.order_by(Answer.at.is_not(None), Question.id).limit(limit)
 
 
 def of_cycle(cycle_id: int, after: int, limit: int, viewer: int | None, *, unanswered: bool) -> list[Asked]:

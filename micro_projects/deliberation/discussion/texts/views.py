@@ -83,7 +83,7 @@ def offering(code: str) -> Any:
     sheet = proposal_pages.sheet(code)
     form = MergeForm()
     fill_from(form, proposals.text_of(found(sheet.version, proposal_rules.NO_PROPOSAL)))
-    return _offer_page(form, code)
+    return _offer_page(form, sheet)
 
 
 @bp.post("/proposals/<code>/merge")
@@ -92,14 +92,14 @@ def offer(code: str) -> Any:
     """Propose a merge to the other authors (P7)."""
     form, proposal = MergeForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
-        return _offer_page(form, code), 422
+        return _offer_page(form, proposal_pages.sheet(code)), 422
     others = _codes(form.others.data)
     return handle_form(
         None,
         lambda at: text_actions.offer_merge(
             me(), proposal, [*map(proposals.by_code, others)], form.words(), at
         ),
-        lambda refused: _offer_page(form, code, lines(refused)),
+        lambda refused: _offer_page(form, proposal_pages.sheet(code), lines(refused)),
         lambda made: url_for("deliberation.merge", token=made.token),
         within=publish,
     )
@@ -109,8 +109,7 @@ def _codes(typed: str) -> list[str]:
     return [one for one in re.split(r"[\s,、;]+", typed) if one]
 
 
-def _offer_page(form: MergeForm, code: str, extra: Any = ()) -> str:
-    sheet = proposal_pages.sheet(code)
+def _offer_page(form: MergeForm, sheet: proposal_pages.Sheet, extra: Any = ()) -> str:
     require_author(me(), sheet.proposal)
     return render_template(
         "deliberation/discussion/texts/offer_merge.html",

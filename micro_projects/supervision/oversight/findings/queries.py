@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, ScalarSelect, Select, func, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
@@ -59,8 +59,13 @@ def _of_subject(about_id: int) -> Select[Finding, str]:
 
 def of_payment(project_id: int, number: int) -> Sequence[Shown]:
     """Findings about one payment, newest first."""
+    return [(row[0], row[1]) for row in db.session.execute(*_of_payment(project_id, number))]
+
+
+@built_once
+def _of_payment(project_id: int, number: int) -> Executable:
     query = select(Finding, Person.public_name).where(Finding.about_id == project_id)
-    return _shown(query.where(Finding.payment == number))
+    return _named(query.where(Finding.payment == number))
 
 
 def open_of(about_id: int) -> list[int]:
