@@ -13,6 +13,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals import desk_queries, due_queries, postponing
+from micro_projects.proposals.listing import queries as listed
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.proposal import (
@@ -40,7 +41,7 @@ WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """A proposal as others speak of it."""
-    return {key: Described(title, f"/proposals/{code}") for key, code, title in page_queries.names(ids)}
+    return {key: Described(title, f"/proposals/{code}") for key, code, title in listed.names(ids)}
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:

@@ -219,7 +219,8 @@ def logs() -> Sequence[Log]:
 
 def log(code: str) -> Log:
     """The log of that code; refused (404) when there is none."""
-    return found(db.session.scalars(*_log(code)).first(), NO_LOG)
+    row: Log | None = db.session.scalars(*_log(code)).first()
+    return found(row, NO_LOG)
 
 
 @built_once

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from sqlalchemy import Executable, Select, exists, func, literal, null, select, union_all
@@ -41,6 +42,19 @@ def _counts_and_stopped(cycle_id: int) -> Executable:
         .where(Notice.cycle_id == cycle_id, Notice.kind == "E8", STOPPED)
     )
     return union_all(select_counts(cycle_id).add_columns(null()), stopped)
+
+
+def names(ids: Sequence[int]) -> Sequence[tuple[int, str, str]]:
+    """Id, code and title of several, by number."""
+    return db.session.execute(*_names(ids)).all()
+
+
+@built_once
+def _names(ids: Sequence[int]) -> Select[int, str, str]:
+    query = select(Proposal.id, SubjectRow.code, Proposal.title).join(
+        SubjectRow, SubjectRow.id == Proposal.id
+    )
+    return query.where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
 
 
 def derived() -> dict[type[Base], Select[*tuple[Any, ...]]]:

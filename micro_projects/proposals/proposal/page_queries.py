@@ -390,16 +390,3 @@ def next_cycle(place_id: int, after_year: int) -> Cycle | None:
 def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime]]:
     """Selected proposals below a path whose approval was disclosed as overdue."""
     return owed_queries.owed(path, now).approvals
-
-
-def names(ids: Sequence[int]) -> Sequence[tuple[int, str, str]]:
-    """Id, code and title of several, by number."""
-    return db.session.execute(*_names(ids)).all()
-
-
-@built_once
-def _names(ids: Sequence[int]) -> Select[int, str, str]:
-    query = select(Proposal.id, SubjectRow.code, Proposal.title).join(
-        SubjectRow, SubjectRow.id == Proposal.id
-    )
-    return query.where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
