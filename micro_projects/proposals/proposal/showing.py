@@ -216,8 +216,6 @@ def held_sentence(sheet: Sheet, held: Held) -> str:
     if sheet.owed and p.state in ("screened_in", "deliberating"):
         since = max(one.at for one in queries.pending_reruns(p.id))
         return said(say(OWED, until=_end(sheet, since, rules.RERUN_DAYS)))
-    if sheet.owed and p.state == "deferred" and not sheet.carried_to:
-        return said(say(OWED_DEFERRED))
     return ""
 
 
@@ -248,8 +246,10 @@ def first_sentence(
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):
         text = MAY_BE_CARRIED
-    elif sheet.counted:
-        text = NOT_CARRIED if sheet.carry_until and sheet.carry_until <= now else VOTE_OVER
+    elif sheet.counted and sheet.carry_until and sheet.carry_until <= now:
+        text = NOT_CARRIED
+    elif sheet.proposal.state == "deferred" and (sheet.owed or sheet.counted):
+        text = OWED_DEFERRED if sheet.owed else VOTE_OVER
     elif sheet.proposal.state == "screened_out" and sheet.appeal and text == usual:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
