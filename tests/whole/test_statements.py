@@ -9,9 +9,11 @@ import pytest
 from flask import Flask
 from sqlalchemy import event, select
 
+from micro_projects import clockwork
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.acting import now
 from support.founded import PASSWORD
 from support.statements import VISITOR, counted
 
@@ -47,8 +49,8 @@ def planned_again(database: str, asked: dict[str, tuple]) -> list[str]:
     return again
 
 
-def test_sqlite_plans_the_questions_of_everyday_pages_once(app: Flask) -> None:
-    """What the condition of a partial index names is compared with a `fixed` value."""
+def listened_to(app: Flask) -> tuple[str, dict[str, tuple]]:
+    """Its database, and what is asked of it from now on."""
     with app.app_context():
         engine = db.engine
     usual = {"SELECT id FROM place WHERE code > ? AND name > ? LIMIT ?": ("A", "", 1)}
@@ -56,12 +58,28 @@ def test_sqlite_plans_the_questions_of_everyday_pages_once(app: Flask) -> None:
         pytest.skip("this SQLite plans anew for any bound limit or range")
     asked = {}
     event.listen(engine, "before_cursor_execute", lambda *said: asked.setdefault(said[2], said[3]))
+    return engine.url.database, asked
+
+
+def test_sqlite_plans_the_questions_of_everyday_pages_once(app: Flask) -> None:
+    """What the condition of a partial index names is compared with a `fixed` value."""
+    database, asked = listened_to(app)
     for login in ("resident01", "finance"):
         client = app.test_client()
         client.post("/sign-in", data={"login": login, "password": PASSWORD})
         for path in ("/", "/desk", "/c/FT-LH", "/c/FT-LH/2026/proposals", "/proposals/FT-LH-2026-001"):
             assert client.get(path).status_code == 200
-    assert planned_again(engine.url.database, asked) == []
+    assert planned_again(database, asked) == []
+
+
+def test_sqlite_plans_the_questions_of_the_clock_once(app: Flask) -> None:
+    """Those of the kinds of work that sleep, too."""
+    database, asked = listened_to(app)
+    clockwork.tick(app)
+    with app.app_context():
+        for job in clockwork.jobs():
+            list(job.due(now()))
+    assert planned_again(database, asked) == []
 
 
 def test_the_count_counts(app: Flask) -> None:

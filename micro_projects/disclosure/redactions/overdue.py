@@ -20,6 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
+from micro_projects.statements import fixed
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -52,7 +53,7 @@ def late(now: datetime) -> Sequence[Late]:
     query = (
         select(RedactionAppeal, Redaction)
         .join(Redaction, Redaction.id == RedactionAppeal.redaction_id)
-        .where(RedactionAppeal.decided_at.is_(None), Redaction.state == "hidden")
+        .where(RedactionAppeal.decided_at.is_(None), Redaction.state == fixed("hidden"))
         .order_by(RedactionAppeal.id)
     )
     rows = [(row[0], row[1]) for row in db.session.execute(query)]

@@ -110,7 +110,7 @@ def content(log_id: int, index: int) -> dict[str, ContentPart]:
 def waiting(log_id: int, index: int) -> Redaction | None:
     """The request about an entry that waits for the other office."""
     query = select(Redaction).where(
-        Redaction.log_id == log_id, Redaction.index == index, Redaction.state == "requested"
+        Redaction.log_id == log_id, Redaction.index == index, Redaction.state == fixed("requested")
     )
     return db.session.scalar(query)
 
@@ -259,7 +259,7 @@ def to_destroy(now: datetime) -> Sequence[Redaction]:
     still_open = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
     )
-    query = select(Redaction).where(Redaction.state == "hidden", Redaction.due_at <= now, ~still_open)
+    query = select(Redaction).where(Redaction.state == fixed("hidden"), Redaction.due_at <= now, ~still_open)
     return db.session.scalars(query.order_by(Redaction.due_at)).all()
 
 

@@ -22,6 +22,7 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.statements import fixed
 
 HOLDERS = "firm_holders"
 
@@ -73,7 +74,7 @@ def suspension(
     project_id: int, contractor_id: int, ground: str, known_at: datetime | None = None
 ) -> Suspension | None:
     """What a kind of fact led to already. One that fell counts for a lasting fact that was known by then."""
-    stands = Suspension.state != "void"
+    stands = Suspension.state != fixed("void")
     query = select(Suspension).where(
         Suspension.project_id == project_id,
         Suspension.contractor_id == contractor_id,

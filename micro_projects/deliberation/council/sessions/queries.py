@@ -32,7 +32,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import told_apart
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, fixed
 from micro_projects.web.show import ZONE
 
 LIVE = ("convened", "checking_in", "open")
@@ -343,14 +343,14 @@ def minutes_due(now: datetime) -> Sequence[Minutes]:
 def requirements_overdue(now: datetime) -> Sequence[Requirement]:
     """Requirements reached, not met by their deadline, and not yet disclosed as overdue."""
     query = select(Requirement).where(
-        Requirement.state == "reached", Requirement.due_at <= now, Requirement.overdue_at.is_(None)
+        Requirement.state == fixed("reached"), Requirement.due_at <= now, Requirement.overdue_at.is_(None)
     )
     return db.session.scalars(query.order_by(Requirement.due_at)).all()
 
 
 def requirements_open(before: datetime) -> Sequence[Requirement]:
     """Requirements still collecting signatures that were started before an instant."""
-    query = select(Requirement).where(Requirement.state == "open", Requirement.started_at <= before)
+    query = select(Requirement).where(Requirement.state == fixed("open"), Requirement.started_at <= before)
     return db.session.scalars(query.order_by(Requirement.id)).all()
 
 

@@ -16,7 +16,7 @@ from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, fixed
 
 STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
 """Of a `TopUp` in a query: it came in, and no counter-entry took it back."""
@@ -36,7 +36,7 @@ def posted(cycle_id: int) -> Sequence[TopUp]:
 
 def is_known(cycle_id: int, document: str) -> bool:
     """Whether a cycle's grant by that document is recorded or posted."""
-    query = select(TopUp.document).where(TopUp.cycle_id == cycle_id, TopUp.state != "declined")
+    query = select(TopUp.document).where(TopUp.cycle_id == cycle_id, TopUp.state != fixed("declined"))
     return paper_number(document) in map(paper_number, db.session.scalars(query).all())
 
 
