@@ -60,10 +60,6 @@ class Application(Flask):
     jinja_environment = Templates
     session_interface = _Sessions()
 
-    def ensure_sync(self, func: Callable[..., Any]) -> Callable[..., Any]:
-        """No view and no hook is a coroutine: Flask would examine each of some twenty for every request."""
-        return func
-
     def create_jinja_environment(self) -> Environment:
         """It keeps all templates: there are more than the 400 that it would.
 

@@ -45,3 +45,11 @@ def test_a_session_holds_under_its_own_key_alone(app: Flask) -> None:
         signer(other).loads(cookie)
     other.config["SECRET_KEY_FALLBACKS"] = [first]
     assert signer(other).loads(cookie) == {"_user_id": "1:1"}
+
+
+def test_a_program_may_add_a_view_that_is_a_coroutine(app: Flask) -> None:
+    async def view() -> None:
+        """Flask runs it by way of asgiref, which that program brings along."""
+
+    app.async_to_sync = lambda given: ("in a loop", given)
+    assert app.ensure_sync(view) == ("in a loop", view)
