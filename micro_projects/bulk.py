@@ -59,7 +59,9 @@ def put(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
             for row in rows:
                 copy.write_row(row)
     except failure as error:  # as SQLAlchemy tells it of any other statement
-        raise DBAPIError.instance(said, None, error, failure) from error
+        if lost := connection.dialect.is_disconnect(error, connection.connection, None):
+            connection.invalidate(error)  # else taking the act back fails too, and that is all one hears
+        raise DBAPIError.instance(said, None, error, failure, connection_invalidated=lost) from error
 
 
 def grown(*models: Any) -> None:

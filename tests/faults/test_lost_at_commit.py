@@ -9,17 +9,18 @@ from typing import Any
 
 import pytest
 from flask import Flask
-from sqlalchemy import func, make_url, select
-from sqlalchemy.exc import OperationalError
+from sqlalchemy import func, make_url, select, text
+from sqlalchemy.exc import DBAPIError, OperationalError
 
 from makers.cycles import opened
-from micro_projects import postgresql
+from micro_projects import bulk, postgresql
 from micro_projects.demo.founding import again
+from micro_projects.disclosure.log.models import LogNode
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
 from micro_projects.web.acting import act
-from support import founded
+from support import founded, postgres
 from support.cable import Cable
 from support.client import Client
 from support.databases import Databases
@@ -115,3 +116,18 @@ def test_a_number_is_believed_of_the_server_that_gave_it(inside: Flask) -> None:
         with pytest.raises(postgresql.Unanswered):
             postgresql.is_written(other, driver.again)
     assert not postgresql.is_written(turn._replace(number="4000000000"), driver.again)
+
+
+def test_a_connection_that_ends_at_a_copy_fails_as_at_any_statement(inside: Flask, run_folder: Path) -> None:
+    def ended() -> None:
+        ours = db.session.scalar(text("SELECT pg_backend_pid()"))
+        with postgres.connect(postgres.start(run_folder)) as other:
+            other.execute("SELECT pg_terminate_backend(%s, 10000)", [ours])
+        bulk.put(LogNode, "log_id level index hash", [(1, 0, 0, b"")])
+
+    with pytest.raises(DBAPIError) as lost, act():
+        ended()
+    assert lost.value.connection_invalidated
+    assert str(lost.value.statement).startswith("COPY"), "its own error, not that of taking the act back"
+    with act():
+        assert db.session.scalar(select(1))
