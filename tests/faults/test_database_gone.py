@@ -42,6 +42,7 @@ def resident(app: Flask, client: Client, clock: ManualClock) -> Client:
     answer = client.post("/sign-in", data={"login": "resident01", "password": founded_support.PASSWORD})
     assert answer.status_code == 303
     assert client.get("/nothing-here").status_code == 404  # what a refusal's page needs is loaded
+    app.jinja_env.get_template("_frame/_unsaid.html")
     return client
 
 
