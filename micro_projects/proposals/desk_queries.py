@@ -23,7 +23,6 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
 from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
-from micro_projects.proposals.proposal.owed_queries import stays_unrewritten
 from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.statements import built_once, in_or_below, starts_with
 
@@ -113,7 +112,7 @@ def _waiting(actor: Actor) -> Executable:
 
 def _theirs(actor: Actor) -> Subquery:
     """What may be somebody's to do, each with its turn among those in the same state."""
-    own = (Proposal.author_id == actor.person_id) & (Proposal.state.in_(_OWN) | stays_unrewritten())
+    own = (Proposal.author_id == actor.person_id) & Proposal.state.in_(_OWN)
     prepared = exists().where(Screening.proposal_id == Proposal.id, Screening.prepared_by.is_not(None))
     judges = apart_from(actor.person_id)
     by_role = {
@@ -187,8 +186,6 @@ def _own(
     if proposal.state == "screened_out":
         may_appeal = appeal is None and (ends_at is None or now < ends_at)
         return [_item(APPEAL, "proposals.proposal", proposal, ends_at)] if may_appeal else []
-    if proposal.state == "deferred":  # no day is set: it is open until its cycle ends
-        return [_item(AMEND, "proposals.proposal", proposal)]
     if rewrite_by is None or proposal.state == "advanced":
         return []
     return [_item(AMEND, "proposals.proposal", proposal, rewrite_by)]

@@ -171,7 +171,7 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     """A draft when its window closed, or a proposal that never reached the ballot when its cycle ends (C3)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
     told = letters.UNSENT if proposal.state == "draft" else letters.LAPSED
-    if queries.may_yet_be_carried(proposal, now) and not queries.never_rewritten(proposal.id):
+    if queries.may_yet_be_carried(proposal, now):
         told = letters.LAPSED_DEFERRED
     take(proposal, "lapse", by=by, at=now)
     letters.send([proposal.author_id], told, proposal, now)
@@ -186,7 +186,6 @@ def carry(
     require(queries.was_deferred(old), rules.NOT_DEFERRED)
     require(cycle.place_id == old.place_id and cycle.id != old.cycle_id, rules.CYCLE_CLOSED)
     require(queries.carried_to(old.id) is None, rules.ALREADY_CARRIED)
-    require(not queries.never_rewritten(old.id), rules.REWRITE_FIRST)
     require_no_vote(old)
     _require_window(cycle, now)
     require(queries.entry_of(old.author_id, cycle.place_id) is not None, rules.NOT_LISTED)

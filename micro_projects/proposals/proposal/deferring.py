@@ -80,7 +80,7 @@ def defer_left(cycle_id: int, now: datetime) -> None:
     if told and not notices.in_doubt(cycle_id, "D3", now):
         with together():
             take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
-            for proposal in letters.warn_unrewritten(left, letters.REWRITE_TO_CARRY, now):
+            for proposal in left:
                 letters.send([proposal.author_id], letters.MISSED_VOTE, proposal, now)
 
 
@@ -89,12 +89,10 @@ def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     before = cycles.before(cycle.place_id, cycle.year)
     if before:  # where the last to hold its result was an upheld objection, no gate did this
         defer_left(before.id, now)
-    waiting = []
+    told = []
     for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)
         if waits and queries.entry_of(proposal.author_id, cycle.place_id) is not None:
-            waiting.append(proposal)
-    told = letters.warn_unrewritten(waiting, letters.REWRITE_TO_CARRY_BY, now, year=cycle.year, until=until)
-    for proposal in told:
-        letters.send([proposal.author_id], letters.TO_CARRY, proposal, now, year=cycle.year, until=until)
+            letters.send([proposal.author_id], letters.TO_CARRY, proposal, now, year=cycle.year, until=until)
+            told.append(proposal)
     letters.pass_on(told, letters.TELL_TO_CARRY, now, year=cycle.year, until=until)

@@ -226,12 +226,9 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         anew = _voted_anew(ids, notice) if outcome == "procedure" else ()
         decided = [one for one in _in(proposals, "advanced", "deferred") if one.id not in anew]
         _return(decided, notice, outcome, by, now)
-        if outcome == "substance":
-            letters.warn_unrewritten(decided, letters.REWRITE_TO_CARRY, now)
     elif outcome == "substance":
         take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
-        free = letters.warn_unrewritten(selected, letters.REWRITE_TO_CARRY, now)
-        _tell_authors(free, letters.DEFERRED, now)
+        _tell_authors(selected, letters.DEFERRED, now)
     else:
         for one in proposals:
             calls.emit("round_void", "proposal", one.id, notice, by, now)

@@ -11,7 +11,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.owed_queries import unrewritten
 from micro_projects.web.sentence import say
 
 SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。接下来征集%(needed)d人附议，%(until)s截止。")
@@ -56,13 +55,6 @@ LAPSED_DEFERRED = N_("顺延的提案《%(title)s》随本周期结束而终止�
 TO_CARRY = N_(
     "您顺延的提案《%(title)s》可以连同附议带到%(year)d年周期：请在%(until)s前到提案页按一下，或者请社区工作者代办。"
 )
-REWRITE_TO_CARRY = N_(
-    "提案《%(title)s》已经顺延，异议成立以后还没有修改文本。请尽快修改：本周期结束以前改好，才能连同附议带到下一个周期。"
-)
-REWRITE_TO_CARRY_BY = N_(
-    "您顺延的提案《%(title)s》在异议成立以后还没有修改文本。"
-    "请尽快修改：原周期结束以前改好，才能在%(until)s前连同附议带到%(year)d年周期。"
-)
 ASK_COMES = N_(
     "提案《%(title)s》街道不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
 )
@@ -96,12 +88,7 @@ TELL_TO_AMEND = N_(
 TELL_TO_CARRY = N_(
     "顺延的提案《%(title)s》可以连同附议带到%(year)d年周期，提案人收不到来信。请在%(until)s前问本人带不带，窗口可以代办。"
 )
-TELL_TO_REWRITE = N_(
-    "顺延的提案《%(title)s》要先修改文本，才能带到下一个周期，提案人收不到来信。请告诉本人：原周期结束以前改好，窗口可以代办。"
-)
-_AT_ONCE = frozenset(
-    {SCREENED_OUT, AMEND, REWRITE_TO_CARRY, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE}
-)
+_AT_ONCE = frozenset({SCREENED_OUT, AMEND, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
 """A limit runs, or has run out, for whoever reads these, though they name none to come."""
 
 
@@ -111,18 +98,6 @@ def send(
     """One message about a proposal."""
     told = say(msgid, title=proposal.title, **facts)
     inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
-
-
-def warn_unrewritten(
-    proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object
-) -> list[Proposal]:
-    """Tell the authors of the deferred that owe a text, who are to be promised no carrying; the other proposals."""
-    owing = unrewritten(proposals)
-    with inbox.together():
-        for one in owing:
-            send([one.author_id], msgid, one, now, **facts)
-    pass_on(owing, TELL_TO_REWRITE, now)
-    return [one for one in proposals if one not in owing]
 
 
 def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:

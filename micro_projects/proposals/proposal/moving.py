@@ -17,7 +17,6 @@ from micro_projects.proposals.conditions.queries import interested
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.owed_queries import unrewritten
 from micro_projects.web.sentence import say
 
 STEPPED = {
@@ -72,9 +71,6 @@ MINUTED_ELSEWHERE = {
 NOT_VOTED_AGAIN = N_("提案%(code)s《%(title)s》不再表决：异议成立以后文本没有修改，不能审定。")
 AFTER_COUNT = N_("提案%(code)s《%(title)s》没有赶上本周期的表决，顺延；附议保留，可以带到下一个周期。")
 RESULT_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成立而顺延；附议保留，可以带到下一个周期。")
-UNREWRITTEN = N_(
-    "提案%(code)s《%(title)s》顺延；异议成立以后文本还没有修改，本周期结束以前改好，才能连同附议带到下一个周期。"
-)
 PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提案已经立项，或者还可能经复议立项。")
 
 
@@ -92,11 +88,8 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
     """`take` for proposals that are in one state: all move, then each is told of."""
     before = proposals[0].state if proposals else ""
     journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
-    owing = unrewritten(proposals) if "counted" in facts or before == "selected" else []
     for proposal in proposals:
-        if proposal in owing:
-            _disclose(proposal, UNREWRITTEN, before, at)
-        elif "counted" in facts:
+        if "counted" in facts:
             _disclose(proposal, AFTER_COUNT, before, at)
         elif (before, act) == ("selected", "defer"):
             _disclose(proposal, RESULT_UPHELD, before, at)

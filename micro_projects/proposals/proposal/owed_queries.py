@@ -1,18 +1,17 @@
-"""What offices owe on proposals, as the home page says it; and which authors owe a text before they carry one on."""
+"""What offices owe on proposals, as the home page says it."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, exists, or_, select
+from sqlalchemy import Select, or_, select
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.proposals.due_queries import approval_key
-from micro_projects.proposals.proposal.models import Proposal, Rerun
-from micro_projects.statements import another, built_once, starts_with
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once, starts_with
 
 
 class Owed(NamedTuple):
@@ -44,23 +43,3 @@ def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
         .where(or_(late, Proposal.state == "not_ratified"), starts_with(SubjectRow.path, path))
         .order_by(DueWork.due_at, Proposal.id)
     )
-
-
-def stays_unrewritten() -> ColumnElement[bool]:
-    """That a `Proposal` is deferred, and can be carried on only once it has the text that an objection asked for."""
-    asked, later = another(Rerun, "unrewritten"), another(Proposal, "carried on")
-    owes = exists().where(asked.proposal_id == Proposal.id, asked.settled_at.is_(None)).correlate(Proposal)
-    carried = exists().where(later.carried_from_id == Proposal.id).correlate(Proposal)
-    return (Proposal.state == "deferred") & owes & ~carried
-
-
-def unrewritten(proposals: Sequence[Proposal]) -> list[Proposal]:
-    """Those of these: one statement, and none unless some are deferred."""
-    ids = [one.id for one in proposals if one.state == "deferred"]
-    owing = set(db.session.scalars(*_unrewritten(ids))) if ids else set()
-    return [one for one in proposals if one.id in owing]
-
-
-@built_once
-def _unrewritten(ids: Sequence[int]) -> Select[int]:
-    return select(Proposal.id).where(Proposal.id.in_(ids), stays_unrewritten())

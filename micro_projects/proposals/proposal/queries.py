@@ -371,9 +371,7 @@ def carried_to(proposal_id: int) -> Proposal | None:
 
 
 def waits_to_be_carried(proposal: Proposal) -> bool:
-    """Whether it was deferred, and no later cycle continues it yet; once it lapsed, no text owed can come."""
-    if proposal.state == "lapsed" and never_rewritten(proposal.id):
-        return False
+    """Whether it was deferred, and no later cycle continues it yet."""
     return was_deferred(proposal) and carried_to(proposal.id) is None
 
 

@@ -150,11 +150,6 @@ NOT_DEFERRED = Refusal(
 ALREADY_CARRIED = Refusal(
     "already_carried", N_("这件提案已经带到新的周期。"), N_("请打开新周期里的那一件查看。")
 )
-REWRITE_FIRST = Refusal(
-    "rerun_pending",
-    N_("对这件提案的异议成立以后，文本还没有修改，不能带到下一个周期。"),
-    N_("请先按异议答复修改文本；提案已经随周期终止的，请重新提出。"),
-)
 NO_NEXT_CYCLE = Refusal(
     "no_next_cycle",
     N_("本社区下一个周期还没有启动。"),

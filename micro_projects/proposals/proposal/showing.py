@@ -39,7 +39,6 @@ from micro_projects.proposals.proposal.life import (
     NOT_CARRIED,
     OFFICE,
     OWED,
-    OWED_DEFERRED,
     SCREENING_LATE,
     STEPS,
     UNSENT,
@@ -170,7 +169,7 @@ def _may_carry(sheet: Sheet, now: datetime) -> bool:
     """Whether the next cycle takes it now."""
     p = sheet.proposal
     following = page_queries.next_cycle(p.place_id, sheet.cycle.year) if p.number is not None else None
-    if following is None or sheet.owed or not queries.waits_to_be_carried(p):
+    if following is None or not queries.waits_to_be_carried(p):
         return False
     window = cycles.phases(following.id)["proposing"]
     in_time = window_open(window.starts_at, window.ends_at, now)
@@ -246,10 +245,8 @@ def first_sentence(
         text = CARRIED_ON
     elif sheet.proposal.state == "lapsed" and queries.may_yet_be_carried(sheet.proposal, now):
         text = MAY_BE_CARRIED
-    elif sheet.counted and sheet.carry_until and sheet.carry_until <= now:
-        text = NOT_CARRIED
-    elif sheet.proposal.state == "deferred" and (sheet.owed or sheet.counted):
-        text = OWED_DEFERRED if sheet.owed else VOTE_OVER
+    elif sheet.counted:
+        text = NOT_CARRIED if sheet.carry_until and sheet.carry_until <= now else VOTE_OVER
     elif sheet.proposal.state == "screened_out" and sheet.appeal and text == usual:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
