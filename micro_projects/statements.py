@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from functools import cache, lru_cache, wraps
@@ -19,12 +21,14 @@ from sqlalchemy import (
     bindparam,
     false,
     func,
+    inspect,
     literal_column,
     or_,
     text,
 )
 from sqlalchemy.dialects import sqlite
 from sqlalchemy.orm import aliased
+from sqlalchemy.sql import WriteableColumnCollection
 from sqlalchemy.types import TypeEngine
 from sqlalchemy.util import LRUCache
 
@@ -37,6 +41,7 @@ _Kind = tuple[tuple[str, ...], int]
 
 KINDS_OF_PEOPLE = 16
 """For so many a statement is kept."""
+_ALIASES: dict[tuple[Any, str], Any] = {}
 
 
 def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
@@ -105,12 +110,33 @@ def another(model: type[M], part: str) -> type[M]:
 
     Two pieces of one statement that name the same part mean the same row.
     """
-    return cast("type[M]", _alias(cast(Any, model), part))
+    if (model, part) not in _ALIASES:
+        made = aliased(model)
+        inspect(made).selectable.c  # noqa: B018 - its columns are made before another thread sees it
+        _ALIASES.setdefault((model, part), made)  # of two made at once, everybody gets the first
+    return cast("type[M]", _ALIASES[model, part])
 
 
-@cache
-def _alias(model: Any, part: str) -> Any:
-    return aliased(model)
+def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
+    """An alias or subquery indexes its columns when it is first asked for one, and threads share them.
+
+    Another thread that asks meanwhile is told that there is none. SQLAlchemy then takes the table's own column, warns,
+    and keeps that: a statement asks about the wrong row for as long as the process lives.
+    """
+    lock = threading.RLock()
+    os.register_at_fork(before=lock.acquire, after_in_parent=lock.release, after_in_child=lock.release)
+
+    @wraps(find)
+    def locked(*args: P.args, **kwargs: P.kwargs) -> M:
+        with lock:
+            return find(*args, **kwargs)
+
+    return locked
+
+
+WriteableColumnCollection.corresponding_column = _one_at_a_time(  # type: ignore[method-assign]
+    WriteableColumnCollection.corresponding_column
+)
 
 
 class Compiled(LRUCache[Any, Any]):

@@ -1,11 +1,17 @@
 """Statements that are put together once ask with each call's own values."""
 
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from threading import Barrier
+
 import pytest
 from sqlalchemy import literal, literal_column, select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
-from micro_projects.statements import Compiled, built_once, in_or_below, starts_with
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import Compiled, another, built_once, in_or_below, starts_with
 
 
 def test_built_once_asked_often(inside):
@@ -76,3 +82,34 @@ def test_statements_that_are_known_again_are_never_taken_for_each_other(inside):
             statement = select(literal_column(str(n)))
             assert [connection.scalar(statement) for _ in range(3)] == [n] * 3
     assert 0 < len(cache._lasting) <= 4
+
+
+def at_once(work, threads=8):
+    """What each of several threads gets that begin together, and that Python turns between as often as it can."""
+    together, usual = Barrier(threads), sys.getswitchinterval()
+
+    def one(_):
+        together.wait()
+        return work()
+
+    sys.setswitchinterval(1e-6)
+    try:
+        with ThreadPoolExecutor(threads) as pool:
+            return list(pool.map(one, range(threads)))
+    finally:
+        sys.setswitchinterval(usual)
+
+
+def test_threads_that_name_a_part_for_the_first_time_together_mean_one_row():
+    for number in range(60):
+        made = at_once(partial(another, Proposal, f"first named {number}"))
+        assert all(one is another(Proposal, f"first named {number}") for one in made)
+
+
+def test_threads_that_use_an_alias_for_the_first_time_together_get_its_columns_not_the_tables():
+    """Any alias that is shared: also those within a statement that is built once, and SQLAlchemy's own."""
+    *_, last = Proposal.__table__.c
+    for _ in range(60):
+        alias = Proposal.__table__.alias("other")
+        own = alias.c[last.name]
+        assert all(one is own for one in at_once(partial(alias.corresponding_column, last)))

@@ -29,7 +29,7 @@ from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.queries import stands
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
+from micro_projects.statements import another, built_once
 from micro_projects.voting.rounds.households import channel_of, of_its_place
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.show import ZONE
@@ -117,7 +117,7 @@ def _number(value: Any) -> int:
     return value.fen if isinstance(value, Money) else int(value or 0)
 
 
-_HERE = aliased(SubjectRow)
+_HERE = another(SubjectRow, "of the cycle at hand")
 """The cycle's own row."""
 
 

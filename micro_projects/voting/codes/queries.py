@@ -49,7 +49,7 @@ def _there(query: Select[int], *own: Any) -> ColumnElement[bool]:
 
 
 _OPEN = select(Account.person_id).where(Account.closed_at.is_(None))
-_VOTER = aliased(RollEntry)
+_VOTER = another(RollEntry, "voter by code")
 _THEIRS = select(_VOTER.person_id).where(_VOTER.id == RoundVoter.entry_id).correlate_except(_VOTER)
 HAS_LETTER = _there(select(VotingCode.id).where(_LIVE, VotingCode.cancelled_at.is_(None)), VotingCode)
 HAS_ACCOUNT: ColumnElement[bool] = exists(_OPEN.where(Account.person_id == RollEntry.person_id))

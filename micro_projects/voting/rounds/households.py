@@ -11,13 +11,13 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from sqlalchemy import ColumnElement, func, select
-from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.rules import VOTE_JOINED
 from micro_projects.extensions import db
+from micro_projects.statements import another
 from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
 _AT_ONCE = 10_000
@@ -41,7 +41,7 @@ def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
     return marked.correlate_except(RollMark).scalar_subquery()
 
 
-_OWN = aliased(RollEntry)
+_OWN = another(RollEntry, "own in a household")
 _JOINED = select(_OWN.id).where(_OWN.id == RoundVoter.entry_id, _OWN.removed_reason == VOTE_JOINED)
 VOTES = _JOINED.correlate_except(_OWN).scalar_subquery().is_(None)
 """That a row of the frozen roll takes a ballot: it is not the second of somebody who was registered twice."""
