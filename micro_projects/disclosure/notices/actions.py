@@ -171,6 +171,7 @@ def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
     ends = found(notice.ends_at, NO_PERIOD)
     require(now >= ends, rules.NOT_OVER_YET, ends=ends)
     require(notice.letter_box_at is None, rules.ALREADY_CONFIRMED)
+    require(not extension_queries.gains_days(notice, now), extension_rules.DAYS_OWED)
     notice.letter_box_at = now
     _note(by, notice, "notice.letter_box", LETTER_BOX, now)
 

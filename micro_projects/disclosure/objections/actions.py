@@ -14,6 +14,8 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
+from micro_projects.disclosure.periods.queries import gains_days
+from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -88,6 +90,7 @@ def enter_objection(
         today = now.astimezone(ZONE).date()
         received = rules.in_box_at(box_on, now, ZONE)
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received)
+        require(box_on > today or not _owed(notice, received, now), DAYS_OWED)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
         if said.subject and calls.knows("goes_on_in", said.subject.kind):
             said = replace(said, subject=calls("goes_on_in", said.subject.kind, said.subject.id))
@@ -150,7 +153,13 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
 
 def _require_period(notice: Notice, now: datetime) -> None:
     require(notice.ends_at is not None, rules.NO_PERIOD)
+    require(not _owed(notice, now, now), DAYS_OWED)
     require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
+
+
+def _owed(notice: Notice, received: datetime, now: datetime) -> bool:
+    """Whether it came after an end that an outage is about to move: nobody would write to whoever was sent away."""
+    return notice.ends_at is not None and notice.ends_at <= received and gains_days(notice, now)
 
 
 def _by_objector(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:

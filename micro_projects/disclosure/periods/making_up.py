@@ -11,13 +11,13 @@ from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
-from micro_projects.kernel.due import require_due
+from micro_projects.kernel.refusal import require
 
 
 def later_end(
     since: datetime, until: datetime, now: datetime, calendar: Calendar | None = None
 ) -> datetime | None:
-    """For the clock, about to end a time first given from `since` to `until`: its new end, if days are still owed.
+    """Of a time first given from `since` to `until`, whose stored end has come: its new end, if days are still owed.
 
     Refused while an outage that counts lasts. `calendar`: which days count, if not working days.
     """
@@ -26,7 +26,7 @@ def later_end(
     for one in db.session.scalars(query.order_by(Outage.starts_at)).all():
         bounds = (one.starts_at, one.ends_at or now, since, ends)
         if rules.counts(*bounds):
-            require_due(one.ends_at is not None)
+            require(one.ends_at is not None, rules.DAYS_OWED)
             ends = rules.after_outage(*bounds, calendar or places.calendar()).ends
     return ends if ends > max(until, now) else None
 

@@ -76,6 +76,12 @@ def unsettled(notice: Notice, now: datetime) -> bool:
     return bool(owed(notice.id))
 
 
+def gains_days(notice: Notice, now: datetime) -> bool:
+    """Whether it is unsettled, and one of those that an outage makes longer."""
+    owed_days = select(Notice.id).where(Notice.id == notice.id, _owed_days())
+    return bool(notice.ends_at and unsettled(notice, now) and db.session.scalar(owed_days))
+
+
 def select_counted_before() -> Select[Notice]:
     """Waiting notices counted by an earlier edition, whose last gate still lay ahead when the newest came."""
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)

@@ -9,12 +9,15 @@ from pathlib import Path
 from flask import current_app
 from sqlalchemy import select
 
+from micro_projects.community.journal.models import DueWork
 from micro_projects.disclosure.redactions import actions, keeping, queries, rules
 from micro_projects.disclosure.redactions import overdue as redaction_overdue
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job
+
+LENGTHEN = "redaction.lengthen"
 
 
 def over(now: datetime) -> Iterator[Due]:
@@ -29,6 +32,22 @@ def destroy(due: Due, now: datetime) -> None:
     row = _row(due.key.partition(":")[0])
     if keeping.was_destroyed(_home(), row) or not actions.lengthen(CLOCK_ACTOR, row, now):
         actions.destroy(CLOCK_ACTOR, row, now)
+
+
+def over_but_appealed(now: datetime) -> Iterator[Due]:
+    """Those that an open appeal keeps: days that were lost are owed to everybody else meanwhile."""
+    for row in queries.kept_for_appeal(now):
+        assert row.due_at is not None
+        key = f"{row.code}:{row.due_at.isoformat()}"
+        if db.session.get(DueWork, (LENGTHEN, key)) is None:
+            yield Due(key, row.due_at)
+
+
+def lengthen(due: Due, now: datetime) -> None:
+    """Give them back, if there are any."""
+    row = _row(due.key.partition(":")[0])
+    if not keeping.was_destroyed(_home(), row):
+        actions.lengthen(CLOCK_ACTOR, row, now)
 
 
 def unlisted(now: datetime) -> Iterator[Due]:
@@ -81,6 +100,7 @@ def note_late(due: Due, now: datetime) -> None:
 JOBS = (
     Job(redaction_overdue.JOB, late, note_late, among=RedactionAppeal.decided_at.is_(None)),
     Job("redaction.again", undone, again),
+    Job(LENGTHEN, over_but_appealed, lengthen, among=RedactionAppeal.decided_at.is_(None)),
     Job("redaction.destroy", over, destroy, among=Redaction.state == "hidden"),
     Job("redaction.list", unlisted, keep, among=Redaction.state.in_(rules.SHOWN_STATES)),
 )

@@ -256,10 +256,20 @@ def may_confirm(row: Redaction, actor: Actor) -> bool:
 
 def to_destroy(now: datetime) -> Sequence[Redaction]:
     """Hidden ones whose time for appeals is over and against which none is open."""
+    return _over(now, appealed=False)
+
+
+def kept_for_appeal(now: datetime) -> Sequence[Redaction]:
+    """Hidden ones whose time for appeals is over while one is still open."""
+    return _over(now, appealed=True)
+
+
+def _over(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
     still_open = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
     )
-    query = select(Redaction).where(Redaction.state == fixed("hidden"), Redaction.due_at <= now, ~still_open)
+    query = select(Redaction).where(Redaction.state == fixed("hidden"), Redaction.due_at <= now)
+    query = query.where(still_open if appealed else ~still_open)
     return db.session.scalars(query.order_by(Redaction.due_at)).all()
 
 

@@ -15,6 +15,7 @@ from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
+from micro_projects.disclosure.periods.queries import gains_days
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.money import ZERO, Money
@@ -67,7 +68,8 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
 def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
     """Whether its notice is over and no objection is open; also where its gate cannot open, for want of money."""
     notice, listed = found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
-    over = listed.released_at is not None or (notice.gate_unconfirmed_at or now) <= now
+    past_gate = (notice.gate_unconfirmed_at or now) <= now
+    over = listed.released_at is not None or (past_gate and not gains_days(notice, now))
     return over and not notices.open_objections(proposal.id, "E8")
 
 

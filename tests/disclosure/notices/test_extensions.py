@@ -9,6 +9,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 from verification.verifying.conftest import asked
 
+from makers import outages
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import checks
@@ -119,6 +120,30 @@ def test_an_extension_is_disclosed_told_and_made_once(d1, heard):
     one = again(d1)
     assert local(one.gate_confirmed_at) == "03-11 12:00"
     assert local(one.gate_unconfirmed_at) == "03-13 12:00"
+
+
+def test_nobody_is_told_that_a_period_is_over_which_an_outage_is_about_to_lengthen(d1, heard):
+    def answers(*, box_on: str = "2026-03-10") -> list[str]:
+        said, day, codes = Said(d1.things[0], "错", affected="住在旁边"), when(box_on).date(), []
+        for function, who, *more in (
+            (objections.file_objection, "resident01", said),
+            (objections.enter_objection, "worker1", said, "赵六", "", day),
+            (actions.confirm_letter_box, "worker1"),
+        ):
+            try:
+                d1.do(function, who, again(d1), *more)
+                codes.append("done")
+            except Refused as refused:
+                codes.append(refused.refusal.code)
+        return codes
+
+    d1.at("2026-03-09T21:00+08:00")
+    outages.down(d1.clock, when("2026-03-10T09:00+08:00"), served=False)
+    assert answers() == ["days_owed"] * 3
+    assert answers(box_on="2026-03-01")[1] == "box_date"
+    outages.look(served=True)
+    d1.tick()
+    assert answers() == ["done", "done", "not_over_yet"]
 
 
 def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):

@@ -28,6 +28,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions, queries
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.redactions import overdue as redaction_overdue
+from micro_projects.disclosure.redactions.jobs import over_but_appealed
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.disclosure.sheets import making as sheets
 from micro_projects.disclosure.signing import signer as signing
@@ -434,6 +435,31 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story):
     story.tick()
     assert story.row(code).state == "destroyed"
     assert story.findings() == []
+
+
+def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story):
+    code = story.ask()
+    story.confirm(code)
+    first = story.row(code).appeal_until
+
+    def appeals(who: str) -> None:
+        with act() as now:
+            actions.appeal(story.by(who), queries.case(code).redaction, "应当公开。", now)
+
+    story.clock.move_to(first - timedelta(hours=1))
+    appeals("resident01")
+    outages.down(story.clock, first + timedelta(hours=1), served=False)
+    story.tick()
+    with pytest.raises(Refused, match="days_owed"):
+        appeals("resident02")
+    outages.look(served=True)
+    story.tick()
+    appeals("resident02")
+    story.clock.move_to(story.row(code).appeal_until)
+    story.tick()
+    with pytest.raises(Refused, match="appeal_over"):
+        appeals("resident03")
+    assert (story.row(code).state, list(over_but_appealed(story.clock.now()))) == ("hidden", [])
 
 
 def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story):

@@ -7,6 +7,7 @@ from neighbourhood.test_pages import signed_in, text
 from sqlalchemy import select
 from sqlalchemy.exc import IntegrityError
 
+from makers import outages
 from makers.council import Council
 from makers.objecting import Objecting, newest
 from makers.troubles import Neighbourhood
@@ -164,6 +165,14 @@ def test_the_council_is_asked_once_the_notice_is_over(here: Neighbourhood, clien
     council.declare()
     council.close()
     assert by_id(proposal.id).state == "ratified"
+
+
+def test_the_council_is_not_asked_while_an_outage_has_yet_to_lengthen_the_notice(
+    here: Neighbourhood, client
+) -> None:
+    _, proposal, _ = on_notice(here, client)
+    outages.down(here.clock, newest(proposal, "E8").gate_unconfirmed_at, served=False)
+    assert calls("agenda_due", "proposal.ratify", here.founded.community, here.now) == []
 
 
 def test_a_second_objection_is_upheld_as_the_first(here: Neighbourhood, client) -> None:

@@ -48,7 +48,10 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
     db.session.rollback()
     first = queries.audit(code).hear_until
     works.clock.move_to(first - timedelta(hours=1))
-    outages.down(works.clock, first + timedelta(hours=1))
+    outages.down(works.clock, first + timedelta(hours=1), served=False)
+    lasting = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
+    assert "耽误的时间还要补上" in lasting
+    outages.look(served=True)
     early = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     tick(works.app)
     db.session.rollback()
