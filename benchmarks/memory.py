@@ -85,6 +85,7 @@ def main() -> None:
                 rows.append([f"every kind, {how}", str(opened), *held(served)])
         finally:
             served.stop()
+            print(served.log.read_text(), file=sys.stderr)  # it goes with the folder
     finally:
         rundir.remove(folder)
     print(

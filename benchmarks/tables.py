@@ -1,6 +1,6 @@
 """Files people bring, at their limit and a tenth of it: CPU and memory. Target: time grows with size, < 1 GB.
 
-Each is read in a process of its own that may take two gigabytes of addresses.
+Each is read in a process of its own that may take two gigabytes of addresses, two at a time.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from datetime import date, timedelta
 from math import cos, pi, sin
 
@@ -203,18 +204,25 @@ def one(kind: str, count: int, form: str) -> None:
     print(count, f"{took:.2f} s", f"{most} MB", sep="\t")
 
 
+def apart(kind: str, form: str, count: int) -> list[str]:
+    """`one`, in a process of its own; as a row of the table."""
+    asked = [sys.executable, __file__, kind, str(count), form]
+    said = subprocess.run(asked, capture_output=True, text=True, check=True).stdout.split("\t")
+    return [kind, form, *(cell.strip() for cell in said)]
+
+
 def main() -> None:
     """Each kind, as text and as a spreadsheet."""
-    rows = []
     every = [(kind, form, most) for kind, (_h, _r, most) in FILES.items() for form in ("csv", "xlsx")]
     every += [(kind, form, most) for kind, (form, _w, most) in WHOLE.items()]
-    for kind, form, most in every:
-        if (kind, form) == ("round", "xlsx"):
-            continue
-        for count in (most // 10, most):
-            asked = [sys.executable, __file__, kind, str(count), form]
-            said = subprocess.run(asked, capture_output=True, text=True, check=True).stdout.split("\t")
-            rows.append([kind, form, *(cell.strip() for cell in said)])
+    with ThreadPoolExecutor(2) as both:
+        begun = [
+            both.submit(apart, kind, form, count)
+            for kind, form, most in every
+            if (kind, form) != ("round", "xlsx")
+            for count in (most // 10, most)
+        ]
+    rows = [each.result() for each in begun]
     print(table(["file", "form", "rows", "seconds", "memory"], rows))
 
 
