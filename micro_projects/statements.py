@@ -64,7 +64,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
             places["actor"] = _anybody(*kind)
         if paths is not None:
             places["below"] = [bindparam(f"below_{n}") for n in range(paths)]
-        return cast(Callable[..., S], build)(**places)
+        return _keyed(cast(Callable[..., S], build)(**places))
 
     @wraps(build)
     def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, Any]]:
@@ -81,6 +81,15 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
         return statement(kind, paths, *map(values.pop, seen)), values
 
     return given
+
+
+def _keyed(statement: S) -> S:
+    """With the key under which its SQL is kept, made before another thread sees it.
+
+    Made while another thread adds a `where`, the key is copied along, and each of the two is answered as the other.
+    """
+    cast(Any, statement)._generate_cache_key()
+    return statement
 
 
 def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:

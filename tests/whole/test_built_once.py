@@ -3,6 +3,7 @@
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from itertools import count
 from threading import Barrier
 
 import pytest
@@ -113,3 +114,27 @@ def test_threads_that_use_an_alias_for_the_first_time_together_get_its_columns_n
         alias = Proposal.__table__.alias("other")
         own = alias.c[last.name]
         assert all(one is own for one in at_once(partial(alias.corresponding_column, last)))
+
+
+def test_a_statement_that_is_narrowed_while_another_thread_first_asks_it_stays_another_one(inside):
+    """Wherever Python may turn to the other thread: after each call of a built-in function."""
+    one = select(literal(1).label("n")).subquery()
+    nothing = one.c.n > 1
+
+    def narrowed_and_whole(turn):
+        query, _ = built_once(lambda: select(one.c.n))()
+        calls = count()
+
+        def other(frame, event, called):
+            if event == "c_return" and next(calls) == turn:
+                db.session.execute(query).all()
+
+        usual = sys.getprofile()
+        sys.setprofile(other)
+        try:
+            narrowed = query.where(nothing)
+        finally:
+            sys.setprofile(usual)
+        return db.session.scalars(narrowed).all(), db.session.scalars(query).all()
+
+    assert [narrowed_and_whole(turn) for turn in range(20)] == [([], [1])] * 20
