@@ -26,7 +26,7 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
     """X1: the round's whole budget is reserved; first comes back what a void one kept, and nobody claims now."""
-    for void in rounds.of_cycle(round_.subject.cycle_id)[-2:-1] if round_.number > 1 else ():
+    for void in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
         actions.release_voided(by, void.subject, now)
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
