@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hmac
-from functools import lru_cache
 from typing import Any
 
 from flask import current_app, request
@@ -25,7 +24,7 @@ def frame() -> dict[str, Any]:
     who, settings, url_for = me_or_none(), current_app.extensions["settings"], current_app.url_for
     return {
         "nav": _navigation(who),
-        "whose": _whose(str(current_app.secret_key), who.id) if who else "",
+        "whose": _whose(who) if who else "",
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
         "demo": settings.demo,
@@ -39,10 +38,9 @@ def frame() -> dict[str, Any]:
     }
 
 
-@lru_cache(maxsize=1024)
-def _whose(key: str, person_id: int) -> str:
+def _whose(who: Actor) -> str:
     """By which a tab tells one person's drafts from the next one's; it says nothing else."""
-    return hmac.digest(key.encode(), f"draft {person_id}".encode(), "sha256").hex()[:12]
+    return hmac.digest(str(current_app.secret_key).encode(), f"draft {who.id}".encode(), "sha256").hex()[:12]
 
 
 def _navigation(who: Actor | None) -> list[dict[str, Any]]:

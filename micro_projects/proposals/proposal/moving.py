@@ -70,7 +70,7 @@ MINUTED_ELSEWHERE = {
 """Told all the same where the session, and so its minutes, belong to another cycle."""
 NOT_VOTED_AGAIN = N_("提案%(code)s《%(title)s》不再表决：异议成立以后文本没有修改，不能审定。")
 AFTER_COUNT = N_("提案%(code)s《%(title)s》没有赶上本周期的表决，顺延；附议保留，可以带到下一个周期。")
-RESULT_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成立而顺延；附议保留，可以带到下一个周期。")
+AFTER_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成立而顺延；附议保留，可以带到下一个周期。")
 PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提案已经立项，或者还可能经复议立项。")
 
 
@@ -92,7 +92,7 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
         if "counted" in facts:
             _disclose(proposal, AFTER_COUNT, before, at)
         elif (before, act) == ("selected", "defer"):
-            _disclose(proposal, RESULT_UPHELD, before, at)
+            _disclose(proposal, AFTER_UPHELD, before, at)
         elif act in STEPPED and (before, act) not in QUIET:
             _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], before, at)
         elif act in MINUTED_ELSEWHERE and calls("minuted_elsewhere", "proposal", proposal):
