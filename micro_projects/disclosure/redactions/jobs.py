@@ -36,10 +36,12 @@ def destroy(due: Due, now: datetime) -> None:
 
 def over_but_appealed(now: datetime) -> Iterator[Due]:
     """Those that an open appeal keeps: days that were lost are owed to everybody else meanwhile."""
-    for row in queries.kept_for_appeal(now):
+    rows = queries.kept_for_appeal(now)
+    done = set(db.session.scalars(select(DueWork.key).where(DueWork.job == LENGTHEN))) if rows else set()
+    for row in rows:
         assert row.due_at is not None
         key = f"{row.code}:{row.due_at.isoformat()}"
-        if db.session.get(DueWork, (LENGTHEN, key)) is None:
+        if key not in done:
             yield Due(key, row.due_at)
 
 
