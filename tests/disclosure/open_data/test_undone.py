@@ -14,6 +14,7 @@ from disclosure.open_data.test_turns import CYCLE, ROUND, accepted
 from micro_projects.disclosure.open_data.ocds import merge, oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
+from micro_projects.disclosure.open_data.tables.writing import instant
 
 FLAGS = ("undone_stands", "with_advances", "only_counted", "rough", "firms_mixed", "earlier")
 
@@ -97,3 +98,17 @@ def test_a_round_that_was_left_to_the_council_is_the_councils_without_a_notice(
     assert [row["resolve_by"] for row in rows(log, "rounds")] == ["council"]
     for data in (replace(log.data, as_frozen=True), *earlier(log)):
         assert [row["resolve_by"] for row in tables.rows(data, "rounds")] == ["residents"]
+
+
+@pytest.mark.parametrize("again", [False, True])
+def test_the_letter_box_counts_that_was_emptied_after_the_last_end(again: bool) -> None:
+    log, notice = Log(), f"{CODE}-E1"
+    for kind in ("notice.E1", "notice.letter_box"):
+        log.tell(kind, notice=notice)
+    first = rows(log, "notices")[0]["letter_box_at"]
+    for kind in ("notice.extended", "notice.letter_box")[: 1 + again]:
+        log.tell(kind, notice=notice)
+    last = instant(log.data.newest) if again else ""
+    assert rows(log, "notices")[0]["letter_box_at"] == last != first
+    for data in (replace(log.data, first_box=True), replace(log.data, as_frozen=True), *earlier(log)):
+        assert next(tables.rows(data, "notices"))["letter_box_at"] == first

@@ -35,6 +35,8 @@ class Dataset:
     """As the versions after those: what was undone or put off still stood, and `overdue` knew less."""
     as_frozen: bool = field(default=False, kw_only=True)
     """As the versions after those: a round that was left to the council was the residents' until its notice."""
+    first_box: bool = field(default=False, kw_only=True)
+    """As the versions after those: a letter box stayed emptied when its notice was made longer."""
 
     @property
     def undoes(self) -> bool:

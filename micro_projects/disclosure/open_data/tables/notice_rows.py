@@ -29,7 +29,7 @@ def notices(data: Dataset) -> Iterator[Row]:
         code = told.facts["notice"]
         mine = data.of_notice(code, *_ABOUT_NOTICES)
         boards = [d for d in mine if d.kind == "notice.posted"]
-        box = next((d for d in mine if d.kind == "notice.letter_box"), None)
+        box = _letter_box(data, code)
         upheld = {
             d.facts["objection"]
             for d in mine
@@ -56,6 +56,14 @@ def notices(data: Dataset) -> Iterator[Row]:
             "disclosure": told.id,
             "url": f"{data.where.base}/notices/{code}",
         }
+
+
+def _letter_box(data: Dataset, code: str) -> Disclosure | None:
+    """That the box was emptied after the end as it is now."""
+    if data.first_box or data.as_frozen or not data.undoes:
+        return next(iter(data.of_notice(code, "notice.letter_box")), None)
+    told = data.of_notice(code, "notice.letter_box", "notice.extended")
+    return told[-1] if told and told[-1].kind == "notice.letter_box" else None
 
 
 def posted(data: Dataset) -> list[Disclosure]:

@@ -84,6 +84,7 @@ def _lacking(data: Dataset | None, there: AbstractSet[str]) -> list[str]:
 def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
     """As each earlier version read it."""
     return (
+        replace(data, first_box=True),
         replace(data, as_frozen=True),
         replace(data, undone_stands=True),
         replace(data, with_advances=True),
