@@ -88,6 +88,8 @@ def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, 
     assert ("已收到" in said, receipt.status_code) == ((False, 404) if days else (True, 200))
     assert ("另开收据" in said, "确认收到" in said) == (bool(days), False)
     assert seen(bank) == (4_000, 4_000, 0)
+    says(bank, "3/1/undo")
+    says(bank, "3/1", what=key(bank, code))
     assert Visits(bank.app, bank.clock).sees("contractor1", "/letters").count("在您确认收款以后") == 1
 
 

@@ -103,11 +103,13 @@ def test_nor_what_was_reversed_before_the_statement_came(bank: Bank) -> None:
     assert "请确认收款" not in ProjectPages(bank).letters("contractor1")
 
 
-def test_nor_what_the_firm_confirmed_before_its_line_was_matched_anew(bank: Bank) -> None:
+@pytest.mark.parametrize("is_confirmed", [False, True])
+def test_nor_once_more_when_its_line_is_matched_anew(bank: Bank, is_confirmed: bool) -> None:
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out], OPENING))
     people, line = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements/1/1"
-    people.sends("contractor1", f"/projects/{bank.code}/payments/1/received")
+    if is_confirmed:
+        people.sends("contractor1", f"/projects/{bank.code}/payments/1/received")
     people.sends("finance", f"{line}/undo", reason="对错了")
     (key,) = re.findall(r'value="([^"]+:[0-9]+)"', people.opens("finance", line).html)
     people.sends("finance", line, what=key, reason="没有对错")

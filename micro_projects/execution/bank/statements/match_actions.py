@@ -73,7 +73,8 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
     if not rows:
         return
     db.session.execute(insert(BankMatch), rows)
-    parts = [part for _line, one in lines for part in one.parts or (one,)]
+    told = statement_queries.matched_before([line for line, _ in lines]) if reason else set()
+    parts = [part for _line, one in lines for part in one.parts or (one,) if told.isdisjoint(part.postings)]
     payees = statement_queries.payees({part.payment_id for part in parts if part.payment_id})
     with inbox.together():
         for part in parts:

@@ -138,6 +138,17 @@ def told_apart(accounts: Collection[int]) -> set[tuple[int, int]]:
     return {(line, posting) for line, posting in db.session.execute(query) if posting is not None}
 
 
+def matched_before(lines: Collection[int]) -> set[int | None]:
+    """The postings that these lines were taken for once, unless a line was since said to have come back."""
+    other = aliased(BankMatch)
+    query = select(BankMatch.posting_id).where(
+        BankMatch.line_id.in_(lines),
+        BankMatch.undone_at.is_not(None),
+        ~exists().where(other.line_id == BankMatch.line_id, other.sent_back),
+    )
+    return set(db.session.scalars(query))
+
+
 def count_undecided(account_id: int) -> int:
     """How many wait."""
     return counted_undecided([account_id]).get(account_id, 0)
