@@ -118,6 +118,9 @@ def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
     upheld(story, proposal, "D2", "substance")
     assert proposal.state == "deliberating"
     assert not deliberations.may_advance(proposal)
+    for path in ("/letters", f"/proposals/{proposal.code}"):
+        said = Visits(story.app, story.clock).sees("resident01", path)
+        assert ("补充公示" in said, "再由议事会表决" in said) == (False, True)
     moderator = story.as_("moderator")
     refused(
         "rerun_pending",

@@ -249,16 +249,21 @@ def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
 
 
 def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """Back to deliberation. What is deferred stays so once the vote is counted, or it goes on in the next cycle."""
+    """Back to deliberation, but for those that stay deferred."""
     ids = [one.id for one in proposals]
     shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
-    staying = _in(proposals, "deferred")
-    if staying and not due_queries.is_counted(queries.cycle_of(staying[0]).id):
-        staying = [one for one in staying if queries.carried_to(one.id)]
-    if staying:
+    if staying := _staying(proposals):
         calls.emit("decisions_void", "proposal", staying, by, now)
         proposals = [one for one in proposals if one not in staying]
     take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
+
+
+def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
+    """What is deferred stays so once the vote is counted, or it goes on in the next cycle."""
+    deferred = _in(proposals, "deferred")
+    if deferred and not due_queries.is_counted(queries.cycle_of(deferred[0]).id):
+        return [one for one in deferred if queries.carried_to(one.id)]
+    return deferred
 
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
@@ -267,7 +272,10 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
     rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
     bulk.put(Rerun, "proposal_id notice_id kind version at", rows)
     asked = _in(owing, *rules.MAY_OWE)
-    _tell_authors(asked, letters.AMEND, now)
+    staying = _staying(asked)
+    _tell_authors(staying, letters.AMEND_DEFERRED, now)
+    follows = letters.AMEND if notice.kind == "D1" else letters.AMEND_FOR_VOTE
+    _tell_authors([one for one in asked if one not in staying], follows, now)
     letters.pass_on(asked, letters.TELL_TO_AMEND, now)
     if on_ballot := _in(owing, "on_ballot"):
         calls.emit("not_approvable", "proposal", on_ballot, by, now)

@@ -129,7 +129,7 @@ TEXT_CHANGED = Refusal(
 RERUN_PENDING = Refusal(
     "rerun_pending",
     N_("有一件成立的异议还没有纠正完，这一步先不能办。"),
-    N_("请等修改后的文本补充公示；要做什么见提案页。"),
+    N_("请等提案人修改文本；要做什么见提案页。"),
 )
 NEVER_REWRITTEN = Refusal(
     "never_rewritten",

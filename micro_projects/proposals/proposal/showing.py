@@ -39,6 +39,7 @@ from micro_projects.proposals.proposal.life import (
     NOT_CARRIED,
     OFFICE,
     OWED,
+    OWED_FOR_VOTE,
     SCREENING_LATE,
     STEPS,
     UNSENT,
@@ -213,8 +214,9 @@ def held_sentence(sheet: Sheet, held: Held) -> str:
         last = max(holding, key=lambda one: one.due_at or one.entered_at)
         return said(say(text, who=holds.who(last)))
     if sheet.owed and p.state in ("screened_in", "deliberating"):
-        since = max(one.at for one in queries.pending_reruns(p.id))
-        return said(say(OWED, until=_end(sheet, since, rules.RERUN_DAYS)))
+        owed = queries.pending_reruns(p.id)
+        text = OWED if any(one.kind == "D1" for one in owed) else OWED_FOR_VOTE
+        return said(say(text, until=_end(sheet, max(one.at for one in owed), rules.RERUN_DAYS)))
     return ""
 
 
