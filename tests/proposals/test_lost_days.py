@@ -15,6 +15,7 @@ from micro_projects.clockwork import tick
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
+from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -71,6 +72,8 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
     first = decision_actions.ask_until(proposal)
     story.clock.move_to(first - HOUR)
     outages.down(story.clock, first + HOUR)
+    with pytest.raises(Refused, match="days_owed"), act() as now:
+        decision_actions.asked(proposal.id, True, story.as_("moderator"), now)
     assert state_after_tick(story, proposal) == "refused"
     [due] = calls("agenda_due", "proposal.ask_district", story.founded.community, story.now)
     assert due.until == decision_actions.ask_until(proposal) > story.now

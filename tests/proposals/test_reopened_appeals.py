@@ -16,6 +16,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.rules import EFFECTS
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -77,6 +78,8 @@ def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, los
     else:
         outages.down(story.clock, notice.gate_unconfirmed_at + timedelta(hours=1), served=False)
         to(story, story.now)
+        with pytest.raises(Refused, match="days_owed"), act() as now:
+            actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
         outages.look(served=True)
     to(story, story.now)
     to(story, max(story.now, ended))

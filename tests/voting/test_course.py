@@ -414,13 +414,17 @@ def test_down_for_forty_days(frozen: Story) -> None:
 
 
 @pytest.mark.each_database
-def test_the_days_that_outages_took_are_added_to_the_vote(voting: Story) -> None:
+def test_the_days_that_outages_took_are_added_to_the_vote(voting: Story, sees) -> None:
     first, day = voting.round.closes_at, timedelta(days=1)
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.to(first - 7 * day)
     outages.down(voting.clock, first + 2 * day, served=False)
     voting.to(voting.clock.now())
     assert (voting.round.state, voting.round.closes_at) == ("open", first)
+    with pytest.raises(Refused, match="days_owed"):
+        voting.cast("resident17", voting.codes[1])
+    page = sees("resident17", f"/rounds/{voting.round.code}/vote")
+    assert ("已经截止" in page, "耽误的时间还要补上" in page) == (False, True)
     outages.look(served=True)
     voting.to(voting.clock.now())
     assert (voting.round.closes_at, voting.round.extended_from) == (first + 9 * day, None)

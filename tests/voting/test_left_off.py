@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from makers import conditions
+from makers import conditions, outages
 from makers.cycles import opened
 from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
@@ -115,7 +115,10 @@ def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: st
     assert late.state == ("deliberating" if outcome == "procedure" else "deferred")
 
 
-def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(story: Story) -> None:
+@pytest.mark.parametrize("down", [False, True])
+def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
+    story: Story, down: bool
+) -> None:
     first, late = frozen_without(story)
     story.deliberate([late])
     advance(story, late)
@@ -124,8 +127,14 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
     story.cast_many([[first.code]] * 17)
     story.close()
     d3 = rounds.notice_of(story.adopt().id)
+    if down:
+        story.to(d3.ends_at - timedelta(hours=1))
+        outages.down(story.clock, d3.ends_at + timedelta(hours=1), served=False)
     with act() as now:
         calls.emit("proposing_told", "cycle", later, now + timedelta(days=30), now)
+    if down:
+        outages.look(served=True)
+        story.to(story.clock.now())
     assert (story.clock.now() < d3.ends_at, late.state) == (True, "advanced")
     story.to(d3.gate_unconfirmed_at)
     assert late.state == "deferred"
@@ -146,3 +155,18 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     assert [queries.may_yet_be_carried(late, until - timedelta(seconds=n)) for n in (1, 0)] == [True, False]
     with story.app.test_request_context():
         assert "期限也过了" in first_sentence(sheet(late.code), None, until)
+
+
+def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Story, sees) -> None:
+    first, late = frozen_without(story)
+    story.deliberate([late])
+    d2 = advance(story, late)
+    story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
+    with act() as now:
+        for notice, outcome in ((newest(late, "D1"), "fact"), (d2, "substance")):
+            calls("objection_upheld", "proposal", late.id, notice, outcome, story.actor("district"), now)
+    page = sees("resident02", f"/notices/{newest(late, 'D1').code}")
+    assert (late.state, "进入商议" in page, "已经顺延的仍然顺延" in page) == ("deferred", False, True)
+    told = sees("resident01", "/letters")
+    assert ("修改后会补充公示" in told, "请修改文本；它仍然顺延" in told) == (False, True)
+    assert "去修改文本" in sees("resident01", f"/proposals/{late.code}")

@@ -217,6 +217,8 @@ def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains:
     voted(voting, [[voting.codes[0]]] * 20, 2, "1", 1)
     first = reconcile_queries.in_force(voting.round.id)[0].due_at
     outages.down(voting.clock, first + timedelta(days=2))
+    with pytest.raises(Refused, match="days_owed"):
+        explain(voting, paper="一张没有投进票箱。")
     voting.to(voting.clock.now())
     [known] = reconcile_queries.in_force(voting.round.id)
     assert known.due_at >= voting.clock.now() + timedelta(days=3)

@@ -137,6 +137,9 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
     permit(by, "conduct.appeal", review.place_id, review.path)
     require(by.person_id == review.author_id, rules.NOT_AUTHOR)
     require(review.state == "hidden", WRONG_STATE)
+    if now >= review.due_at:
+        since, days = review.state_since, cycles.pack_of(review.place_id).appeal_days
+        making_up.require_none_owed(since, due_after(since, days), now)
     require(now < review.due_at, rules.APPEAL_OVER)
     db.session.add(WordsAppeal(review_id=review.id, by_id=by.id, text=_fit(text), at=now))
     db.session.flush()

@@ -13,6 +13,8 @@ from micro_projects.disclosure.boards.queries import Hung
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.periods.queries import seems_over
+from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
@@ -31,6 +33,7 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
     """Say that a sheet is gone or damaged: a worker's word is disclosed at once, anybody else's is a hint to them."""
     permit(by, "notice.tell_down", notice.place_id, notice.path)
     require(what in rules.WHAT and hung.found is None, rules.NOT_HANGING)
+    require(not seems_over(notice, now), DAYS_OWED)
     require(notice.ends_at is not None and now < notice.ends_at, rules.OVER)
     waiting = queries.hints(hung.report.id)
     if may(by, "notice.look_down", notice.place_id, notice.path):

@@ -8,13 +8,15 @@ from datetime import date, datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
+from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log import letters
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
-from micro_projects.disclosure.periods.queries import gains_days
+from micro_projects.disclosure.periods import making_up
+from micro_projects.disclosure.periods.queries import gains_days, seems_over
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -138,7 +140,11 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     """The objector goes on to the sub-district, then to the district; it holds on meanwhile."""
     notice = queries.notice_of(objection)
     behalf = _by_objector(by, "objection.appeal", objection, notice)
-    require(objection.due_at is not None and now < objection.due_at, rules.APPEAL_LATE)
+    in_time = objection.due_at is not None and now < objection.due_at
+    if not in_time and objection.state == "rejected":
+        since, days = objection.state_since, handling.pack_of(notice).appeal_days
+        making_up.require_none_owed(since, places.due_after(since, days), now)
+    require(in_time, rules.APPEAL_LATE)
     journal.move(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)
     objection.level += 1
     objection.outcome = objection.answer = objection.decided_at = None
@@ -153,7 +159,7 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
 
 def _require_period(notice: Notice, now: datetime) -> None:
     require(notice.ends_at is not None, rules.NO_PERIOD)
-    require(not _owed(notice, now, now), DAYS_OWED)
+    require(not seems_over(notice, now), DAYS_OWED)
     require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
 
 

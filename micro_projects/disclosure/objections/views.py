@@ -26,6 +26,7 @@ from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.queries import Case
+from micro_projects.disclosure.periods.queries import seems_over
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Described, Subject
@@ -147,6 +148,7 @@ def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> s
         form=form,
         extra=lines(refused),
         running=objection_rules.running(one.posted_at, one.ends_at, at),
+        owed=seems_over(one, at),
         entitled=bool(objection_actions.standing_of(me(), one)),
     )
 

@@ -31,6 +31,11 @@ def later_end(
     return ends if ends > max(until, now) else None
 
 
+def require_none_owed(since: datetime, until: datetime, now: datetime) -> None:
+    """Before somebody is told that such a time is over: refused in other words where it is about to get days."""
+    require(later_end(since, until, now) is None, rules.DAYS_OWED)
+
+
 def later_appeal(since: datetime, until: datetime, now: datetime) -> datetime | None:
     """The same for a time to appeal, `until` counted by the calendar in force: holidays entered since are owed too."""
     return later_end(since, until, now) or (until if until > now else None)

@@ -82,6 +82,11 @@ def gains_days(notice: Notice, now: datetime) -> bool:
     return bool(notice.ends_at and unsettled(notice, now) and db.session.scalar(owed_days))
 
 
+def seems_over(notice: Notice, now: datetime) -> bool:
+    """Whether its end has come, but is about to be moved by an outage."""
+    return notice.ends_at is not None and notice.ends_at <= now and gains_days(notice, now)
+
+
 def select_counted_before() -> Select[Notice]:
     """Waiting notices counted by an earlier edition, whose last gate still lay ahead when the newest came."""
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)

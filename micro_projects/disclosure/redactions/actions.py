@@ -20,7 +20,6 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.periods import making_up
-from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.disclosure.redactions import overdue, queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
 from micro_projects.disclosure.sheets import actions as sheet_actions
@@ -176,7 +175,7 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
     permit(by, "redaction.appeal", row.place_id, row.path)
     in_time = row.state == "hidden" and row.appeal_until is not None and now < row.appeal_until
     if not in_time and row.state == "hidden" and (since := row.confirmed_at):
-        require(not making_up.later_end(since, places.due_after(since, rules.APPEAL_DAYS), now), DAYS_OWED)
+        making_up.require_none_owed(since, places.due_after(since, rules.APPEAL_DAYS), now)
     require(in_time, rules.APPEAL_OVER)
     require(text.strip(), rules.NO_REASON)
     mine = [one for one in queries.open_appeals(row.id) if one.person_id == by.id]

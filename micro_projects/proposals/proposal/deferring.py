@@ -12,6 +12,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import holds
+from micro_projects.disclosure.periods.queries import gains_days, runs_again
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
@@ -77,11 +78,17 @@ def defer_left(cycle_id: int, now: datetime) -> None:
     """Once the result stands, what is deliberated or advanced can reach no ballot: it is deferred. The clock."""
     left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
     told = left and due_queries.is_counted(cycle_id) and due_queries.has_result(cycle_id)
-    if told and not notices.in_doubt(cycle_id, "D3", now):
+    if told and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
         with together():
             take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
             for proposal in left:
                 letters.send([proposal.author_id], letters.MISSED_VOTE, proposal, now)
+
+
+def _runs_longer(cycle_id: int, now: datetime) -> bool:
+    """Whether a notice of the result is over only until the clock has made it longer."""
+    results = (one for one in notices.of_cycle(cycle_id) if one.kind == "D3")
+    return any(gains_days(one, now) or runs_again(one, now) for one in results)
 
 
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:

@@ -7,6 +7,8 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.periods.queries import seems_over
+from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.machine import WRONG_STATE
@@ -66,6 +68,7 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
     assert proposal.cycle_id is not None
     notice = queries.first_notice(proposal.cycle_id, "D1")
     until = notice.ends_at if notice else None
+    require(not (notice and seems_over(notice, now)), DAYS_OWED)
     require(until is None or now < until, rules.APPEAL_OVER, until=until)
     require(words.strip(), rules.REASON_NEEDED)
     db.session.add(ScreeningAppeal(proposal_id=proposal.id, text=words, at=now))

@@ -90,7 +90,10 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     by_office = who_decides(proposal, now)
     if carried:
         passed_on = by_office or due_queries.asking_with_office([proposal.id])
-        require(passed_on or now < ask_until(proposal), rules.ASK_OVER)
+        in_time = passed_on or now < ask_until(proposal)
+        if not in_time and proposal in page_queries.refused(proposal.place_id):
+            making_up.require_none_owed(proposal.state_since, _first_given(proposal), now)
+        require(in_time, rules.ASK_OVER)
         take(proposal, "ask_district", by=by, at=now, **by_office)
     else:
         journal.write(by, "proposal.not_ask_district", proposal.ref, now, **by_office)

@@ -9,6 +9,7 @@ from micro_projects.community.people.queries import vault
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.periods import making_up
+from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
@@ -104,7 +105,9 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     office = found(queries.heard_as(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
-    require(not rules.heard(0, audit.hear_until, now), rules.HEARING_OVER)
+    over = rules.heard(0, audit.hear_until, now)
+    require(not (over and _later_end(audit, now)), DAYS_OWED)
+    require(not over, rules.HEARING_OVER)
     require(text.strip(), rules.SAYS_NOTHING)
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
     db.session.flush()

@@ -17,6 +17,7 @@ from typing import Any
 
 from flask import Response, redirect, render_template
 
+from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import kept
@@ -28,6 +29,7 @@ from micro_projects.voting.ballots.kept import Kept
 from micro_projects.voting.ballots.queries import BallotLine
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, pages, rules
+from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.voting.rounds.receipts import Receipt
@@ -63,6 +65,8 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
     """The ballot, with what was chosen so far; the projects in an order drawn for this view."""
     in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
     barred = rules.barred(round_.channels, way.channel, way.mine.channel) if in_time else None
+    if seems_closed(round_, now()):
+        barred = DAYS_OWED
     open_ = in_time and not barred
     lines = ballot_queries.lines(round_.id) if open_ and way.mine.voter else []
     asked = form.page.data
@@ -107,7 +111,7 @@ def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None =
     lines = ballot_queries.lines(round_.id)
     terms = ballot_queries.terms_of(round_, lines)
     try:
-        rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now())
+        require_in_time(round_, now())
         ballot = ballot_rules.require_ballot(terms, form.ballot(round_.form))
     except Refused as refused:
         return choosing(round_, form, way, refused)

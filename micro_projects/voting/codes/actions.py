@@ -23,7 +23,8 @@ from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import Kind, Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers.queries import closing
-from micro_projects.voting.rounds import casting, households, receipts, rules
+from micro_projects.voting.rounds import casting, households, receipts
+from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
@@ -114,7 +115,7 @@ def cast_by_code(
     `by` is `VISITOR`, whoever is signed in: the journal must not join an account with another's letter.
     """
     permit(by, "ballot.cast_by_code", round_.place_id, round_.path)
-    rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
+    require_in_time(round_, now)
     entry_id = _USE[proof.kind](round_.id, proof.id)
     receipt = casting.put_ballot(round_, entry_id, proof.kind, ballot, word, now, sheet=sheet)
     journal.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)

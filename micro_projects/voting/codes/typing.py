@@ -18,6 +18,7 @@ from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift, VotingCode
 from micro_projects.voting.rounds import queries, rules
+from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.web.acting import counting, now
 
 
@@ -49,7 +50,7 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
 def _require_voting(round_id: int, entry_id: int) -> None:
     """In time, and no paper handed in: told before the ballot is filled in. The act asks again."""
     round_ = queries.by_id(round_id)
-    rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now())
+    require_in_time(round_, now())
     mine = queries.mine(round_id, entry_id)
     require(mine.voter, code_rules.JOINED)
     require(mine.channel != "paper", rules.PAPER_IS_IN)

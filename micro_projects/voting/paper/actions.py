@@ -20,6 +20,7 @@ from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperSerial, PaperStub
 from micro_projects.voting.rounds import casting, households, queries, rules
+from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 
@@ -72,7 +73,7 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     mine = queries.mine(round_.id, voter)
     if mine.channel == "paper" and stub.ended == "used" and press and stub.press == press:
         return False
-    rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
+    require_in_time(round_, now)
     require(mine.channel != "paper", paper_rules.PAPER_IS_IN)
     _require_out(stub)
     casting.hand_in(round_, voter, now)

@@ -153,6 +153,9 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
     require(round_.state == "entering" and known, reconcile_rules.NOTHING_TO_EXPLAIN)
     require(not reconcile_queries.explained(known), reconcile_rules.NOTHING_TO_EXPLAIN)
     until = min(row.due_at for row in known)
+    if now >= until:
+        first = reconcile_queries.first_found(round_.id)
+        making_up.require_none_owed(first.opened_at, first.due_at, now)
     require(now < until, reconcile_rules.TOO_LATE, until=until)
     require(all(words.get(row.pile, "").strip() for row in known), reconcile_rules.SAY_WHAT)
     for row in known:

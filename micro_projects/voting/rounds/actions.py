@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
@@ -11,7 +10,6 @@ from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.due import require_due
@@ -24,13 +22,13 @@ from micro_projects.voting.keepers.rules import NOT_KEPT_YET
 from micro_projects.voting.rounds import casting, enrolment, keys, letters, queries, receipts, rules, telling
 from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
+from micro_projects.voting.rounds.lost_days import after_outages
 from micro_projects.voting.rounds.models import Round, SealedBallot
 from micro_projects.voting.rounds.queries import NOBODY, Casting
 from micro_projects.voting.rounds.roots import Roots, still
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
 
 OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。")
 EXTENDED = N_(
@@ -122,7 +120,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     by_channel = queries.turnout(round_.id)
     voted = sum(by_channel.values())
     facts = {"roll": round_.roll_size, "voted": voted}
-    if round_.extended_from is None and (later := _after_outages(round_, now)):
+    if later := after_outages(round_, now):
         round_.closes_at = later
         journal.write(by, "round.extend", round_.ref, now, **facts, reason="outage")
         disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=later)
@@ -141,16 +139,6 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     journal.move(round_, MACHINE, "close", by=by, at=now, **facts)
     fix_roots(round_, ahead)
     disclose_step(round_, "round.closed", CLOSED, now, **facts, turnout=by_channel, **roots(round_))
-
-
-def _after_outages(round_: Round, now: datetime) -> datetime | None:
-    """From the days that were frozen, as late keepers moved them. Nobody is called to cast what nothing can open."""
-    if keys.is_lost(round_):
-        return None
-    late = timedelta(days=keeper_queries.late_days(round_))
-    closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])
-    days = rules.EveryDay({}, frozenset(), frozenset(), ZONE, "")
-    return making_up.later_end(round_.opens_at + late, closes + late, now, days)
 
 
 def fix_roots(round_: Round, ahead: Roots | None = None) -> None:

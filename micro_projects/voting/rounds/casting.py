@@ -22,6 +22,7 @@ from micro_projects.kernel.refusal import Refused, found
 from micro_projects.statements import insert_few
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
+from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
 from micro_projects.voting.rounds.queries import Casting, Mine
 
@@ -125,7 +126,7 @@ def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
 
 
 def _permitted(round_: Round | Casting, mine: Mine, channel: str, now: datetime) -> int:
-    rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
+    require_in_time(round_, now)
     entry_id = found(mine.entry_id, rules.NOT_VOTER)
     if refusal := rules.barred(round_.channels, channel, mine.channel):
         raise Refused(refusal)

@@ -246,6 +246,7 @@ def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> No
 def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     review = hidden(story, reported(story, said(story, story.deliberating())))
     outages.down(story.clock, review.due_at + timedelta(days=2))
+    refused("days_owed", lambda now: actions.appeal(story.as_("resident05"), review, "没有骂人", now))
     tick(story.app)
     db.session.rollback()
     assert (review.state, review.due_at > story.now) == ("hidden", True)

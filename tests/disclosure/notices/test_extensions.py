@@ -10,6 +10,7 @@ from sqlalchemy.exc import DBAPIError
 from verification.verifying.conftest import asked
 
 from makers import outages
+from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import checks
@@ -140,6 +141,8 @@ def test_nobody_is_told_that_a_period_is_over_which_an_outage_is_about_to_length
     d1.at("2026-03-09T21:00+08:00")
     outages.down(d1.clock, when("2026-03-10T09:00+08:00"), served=False)
     assert answers() == ["days_owed"] * 3
+    page = Visits(d1.app, d1.clock).sees("resident01", f"/notices/{d1.code}/object")
+    assert ("不在公示期内" in page, "还要顺延" in page) == (False, True)
     assert answers(box_on="2026-03-01")[1] == "box_date"
     outages.look(served=True)
     d1.tick()

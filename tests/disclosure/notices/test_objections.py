@@ -502,6 +502,8 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(d1, appeals):
     outages.down(d1.clock, datetime.fromisoformat("2026-03-09T09:00+08:00"), served=False)
     d1.tick()
     assert again(one).state == "rejected"
+    with pytest.raises(Refused, match="days_owed"):
+        d1.do(objections.appeal, "resident01", again(one), "不服")
     outages.look(served=True)
     d1.tick()
     assert again(one).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")

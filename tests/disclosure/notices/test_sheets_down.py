@@ -10,6 +10,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from makers import outages
 from makers.pictures import picture
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
@@ -247,3 +248,10 @@ def test_it_hangs_is_not_said_against_a_hint_that_came_after_the_look(d1):
     tell(d1, "resident02")
     assert "和您看到的不一样了" in visits.presses("worker1", old, "/hangs", 409).text
     assert "还没有去看" not in visits.presses("worker1", f"/notices/{d1.code}", "/hangs").text
+
+
+def test_nobody_who_tells_of_one_hears_that_it_is_over_while_days_are_owed(d1):
+    d1.at("2026-03-09T21:00+08:00")
+    outages.down(d1.clock, datetime.fromisoformat("2026-03-10T09:00+08:00"), served=False)
+    with pytest.raises(Refused, match="days_owed"):
+        tell(d1, "resident01")

@@ -1,0 +1,41 @@
+"""The days that an outage took of a vote, and what voters are told until they are added."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime, timedelta
+
+from micro_projects.disclosure.periods import making_up
+from micro_projects.disclosure.periods.rules import DAYS_OWED
+from micro_projects.kernel.refusal import Refused, require
+from micro_projects.voting.keepers import queries as keeper_queries
+from micro_projects.voting.rounds import keys, queries, rules
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.queries import Casting
+from micro_projects.web.show import ZONE
+
+
+def after_outages(round_: Round, now: datetime) -> datetime | None:
+    """From the days that were frozen, as late keepers moved them. Nobody is called to cast what nothing can open."""
+    if round_.extended_from is not None or keys.is_lost(round_):
+        return None
+    late = timedelta(days=keeper_queries.late_days(round_))
+    closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])
+    days = rules.EveryDay({}, frozenset(), frozenset(), ZONE, "")
+    return making_up.later_end(round_.opens_at + late, closes + late, now, days)
+
+
+def seems_closed(round_: Round | Casting, now: datetime) -> bool:
+    """Whether its closing minute has come, but is about to be moved by an outage."""
+    if round_.state != "open" or now < round_.closes_at:
+        return False
+    try:
+        return after_outages(queries.by_id(round_.id), now) is not None
+    except Refused:  # the outage lasts
+        return True
+
+
+def require_in_time(round_: Round | Casting, now: datetime) -> None:
+    """A ballot is in time; nobody is told that a vote is closed which is about to go on."""
+    require(not seems_closed(round_, now), DAYS_OWED)
+    rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)
