@@ -23,6 +23,7 @@ from micro_projects.proposals.proposal.page_queries import sheet
 from micro_projects.proposals.proposal.showing import first_sentence
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.acting import act
+from micro_projects.web.show import last_minute
 from support import voids
 from support.statements import VISITOR, counted
 from support.voting import CONDITIONS, Story
@@ -141,12 +142,13 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
 
 
 @pytest.mark.each_database
-def test_its_page_tells_until_when_it_is_carried_without_further_statements(story: Story) -> None:
+def test_its_page_tells_until_when_it_is_carried_without_further_statements(story: Story, sees) -> None:
     first, late = frozen_without(story)
     story.deliberate([late])
     story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
-    later = opened(story.founded, story.clock.now(), year=2027)
     client, address = story.app.test_client(), f"/proposals/{late.code}"
+    assert ["会来信告诉您" in sees(who, address) for who in ("resident01", "resident02")] == [True, False]
+    later = opened(story.founded, story.clock.now(), year=2027)
     assert "可以带着附议再提" in client.get(address).text
     with counted() as asked:
         client.get(address)
@@ -155,6 +157,8 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     assert [queries.may_yet_be_carried(late, until - timedelta(seconds=n)) for n in (1, 0)] == [True, False]
     with story.app.test_request_context():
         assert "期限也过了" in first_sentence(sheet(late.code), None, until)
+    story.pass_days(14)
+    assert last_minute(until) in sees("resident01", address).partition("带到下一个周期")[2]
 
 
 def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Story, sees) -> None:
