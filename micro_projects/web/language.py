@@ -16,6 +16,7 @@ from babel.support import NullTranslations, Translations
 from flask import Response, current_app, g, has_request_context, request
 from flask_babel import Babel, Domain
 
+from micro_projects.kernel.one_thread import made_once
 from micro_projects.web.chinese import marked
 
 LOCALES = {"zh": "zh_Hans_CN", "en": "en"}
@@ -72,7 +73,7 @@ class _English(Translations):
     ugettext = gettext
 
 
-@cache
+@made_once
 def _english() -> Translations:
     catalogue = _English()
     for path in sorted((_FOLDER / "en").rglob("*.po")):

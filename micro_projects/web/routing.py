@@ -12,6 +12,7 @@ from flask.templating import Environment
 from itsdangerous import URLSafeTimedSerializer
 from werkzeug.routing import Rule
 
+from micro_projects.kernel.one_thread import parsing
 from micro_projects.web.templating import Templates
 
 KEPT, LONGEST = 2048, 200
@@ -33,7 +34,8 @@ class LazyRule(Rule):
 
         def build(rule: Rule, **values: Any) -> tuple[str, str]:
             if not made:
-                made.append(make(append_unknown))
+                with parsing():  # werkzeug does
+                    made.append(make(append_unknown))
             answer: tuple[str, str] = made[0](rule, **values)
             return answer
 

@@ -9,8 +9,9 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
-from functools import cache
 from pathlib import Path
+
+from micro_projects.kernel.one_thread import made_once, parsing
 
 ROOT = "micro_projects"
 PACKAGE = Path(__file__).resolve().parents[2]
@@ -42,7 +43,7 @@ def source_files() -> dict[str, bytes]:
     return dict(_sources())
 
 
-@cache
+@made_once
 def _sources() -> dict[str, bytes]:
     found: dict[str, bytes] = {"__main__.py": MAIN.encode()}
     todo = list(FIRST)
@@ -79,7 +80,9 @@ def _parents(name: str) -> Iterator[str]:
 
 def _imported(source: bytes, name: str) -> Iterator[str]:
     """Every module of ours that a source may import, wherever in it."""
-    for node in ast.walk(ast.parse(source, name)):
+    with parsing():
+        tree = ast.parse(source, name)
+    for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             yield from (one.name for one in node.names if one.name.startswith(f"{ROOT}."))
         elif isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[0] == ROOT:

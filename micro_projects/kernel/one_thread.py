@@ -1,0 +1,45 @@
+"""What the threads of a process must not do side by side."""
+
+from __future__ import annotations
+
+import gc
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import wraps
+from typing import TypeVar
+
+T = TypeVar("T")
+_parsing = threading.Lock()
+
+
+def made_once(make: Callable[[], T]) -> Callable[[], T]:
+    """`functools.cache` for what takes long: who asks while it is being made waits, and does not make it too."""
+    made: list[T] = []
+    making = threading.Lock()
+
+    @wraps(make)
+    def asked() -> T:
+        if not made:
+            with making:
+                if not made:
+                    made.append(make())
+        return made[0]
+
+    return asked
+
+
+@contextmanager
+def parsing() -> Iterator[None]:
+    """Around `ast.parse`. Debian 12's Python fails in it with a SystemError when another thread parses meanwhile.
+
+    Another gets its turn there only while garbage is looked for.
+    """
+    with _parsing:
+        looking = gc.isenabled()
+        gc.disable()
+        try:
+            yield
+        finally:
+            if looking:
+                gc.enable()
