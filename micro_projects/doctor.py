@@ -16,7 +16,7 @@ from flask import Flask
 
 from micro_projects import migrating, packages, schema, sqlite
 from micro_projects.community.files import checks as file_checks
-from micro_projects.extensions import db
+from micro_projects.extensions import db, read_one_moment
 from micro_projects.kernel.finding import Finding
 from micro_projects.settings import Settings, misspelt
 from micro_projects.web.acting import leapt
@@ -36,6 +36,7 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
         checks.append(file_checks.whole)
     for check in checks:
         try:
+            read_one_moment()
             findings += check()
         except Exception as error:
             if is_unavailable(error):

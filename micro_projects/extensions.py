@@ -11,6 +11,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 import sqlalchemy as sa
+from flask import has_request_context
 from flask_sqlalchemy import SQLAlchemy
 from flask_sqlalchemy.session import Session as FlaskSession
 from sqlalchemy import event
@@ -223,13 +224,20 @@ def _begun(connection: Connection) -> None:
         sqlite.before_beginning(connection.connection, write=write, shared=bool(options.get("shared")))
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
-        connection.exec_driver_sql(_postgresql().begin(write, direct=connection.connection.direct))
+        direct, one_moment = connection.connection.direct, options.get("one_moment", has_request_context())
+        connection.exec_driver_sql(_postgresql().begin(write, direct=direct, one_moment=one_moment))
 
 
 @event.listens_for(Engine, "checkout")
 def _taken(connection: Any, record: Any, proxy: Any) -> None:
     if not isinstance(connection, sqlite3.Connection) and not connection.answers():
         raise InvalidatePoolError("the database server is gone")
+
+
+def read_one_moment() -> None:
+    """Begin to read anew, as a page does: until the next rollback, no act comes between two statements."""
+    db.session.rollback()
+    db.session.connection(execution_options={"one_moment": True})
 
 
 def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:

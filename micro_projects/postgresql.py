@@ -68,9 +68,14 @@ WHERE name = 'default_toast_compression' AND 'lz4' = ANY(enumvals)
 """Where the server has it: its usual way takes 50 ms over the megabyte of a large lot or result, within the act."""
 
 
-def begin(write: bool, *, direct: bool = False) -> str:
-    """What a transaction begins with: one message to the server. A `direct` connection was told how to read."""
-    begun = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;"
+def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str:
+    """What a transaction begins with: one message to the server. A `direct` connection was told how to read.
+
+    With `one_moment` a reader sees nothing that is written after its first statement, as always on SQLite.
+    Never an act: its first statement waits for the turn.
+    """
+    level = "REPEATABLE READ" if one_moment and not write else "READ COMMITTED"
+    begun = f"BEGIN ISOLATION LEVEL {level} READ WRITE;"
     if direct:
         return begun + _patience(IDLE_SECONDS) * write
     return begun + _told(IDLE_SECONDS if write else READING_SECONDS)
