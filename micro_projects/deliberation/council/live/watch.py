@@ -147,7 +147,7 @@ def read(code: str) -> tuple[int, str]:
 
 
 def newest(code: str) -> Seen:
-    """The session as this worker knows it now."""
+    """The session as this worker knows it now. Only for who has read nothing yet: what it reads, others are told."""
     watch = current_app.extensions.get("session_watch")
     if watch is None:
         watch = current_app.extensions.setdefault("session_watch", Watch(bells()))
@@ -156,5 +156,8 @@ def newest(code: str) -> Seen:
 
 
 def shown_of(code: str) -> dict[str, Any]:
-    """What a page that watches a session needs of it: as seen, what time it is there, how instants are read."""
-    return {"seen": newest(code), "now": now(), **INSTANTS}
+    """What a page that watches a session needs of it: as seen, what time it is there, how instants are read.
+
+    Read with the rest of the page, not from memory: under a later tag than its own, a page would not be renewed.
+    """
+    return {"seen": Seen(*read(code), None, 0.0), "now": now(), **INSTANTS}
