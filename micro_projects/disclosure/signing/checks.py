@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -15,10 +16,11 @@ from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature
-from micro_projects.extensions import db
+from micro_projects.extensions import db, read_one_moment
 from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.tlog import cosignature, merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
+from micro_projects.turns import SIGNER, turn
 from micro_projects.web.acting import now
 
 SIGNED = "10 signed"
@@ -107,13 +109,28 @@ def _memory(head: log_queries.Head, folder: Path) -> Iterator[Finding]:
             yield Finding(SIGNED, f"the signer remembers log {code}, which the database does not have")
     if not head.signed:
         return
-    row = db.session.get_one(LogCheckpoint, (head.id, head.signed))
-    if log_keys.kept(folder, head.code) != row.note:
-        yield Finding(SIGNED, f"log {head.code}: the signer does not remember the head signed at {row.size}")
+    if not _is_remembered(head, folder) and not _was_being_signed(head, folder):
+        yield Finding(
+            SIGNED, f"log {head.code}: the signer does not remember the head signed at {head.signed}"
+        )
     here = {signer.verifier.public for signer in log_keys.signers(folder, head.code)}
     for key in log_queries.signing(log_queries.keys(head.id), head.size + 1):
         if key.public not in here:
             yield Finding(SIGNED, f"log {head.code}: private key {key.number} is not in {folder}")
+
+
+def _is_remembered(head: log_queries.Head, folder: Path) -> bool:
+    return log_keys.kept(folder, head.code) == db.session.get_one(LogCheckpoint, (head.id, head.signed)).note
+
+
+def _was_being_signed(head: log_queries.Head, folder: Path) -> bool:
+    """Whether a later head is stored and remembered, between two passes of the signer: it goes on while we look."""
+    if log_keys.kept(folder, head.code) is not None:
+        with suppress(OSError), log_keys.alone(folder), turn(db.engine, SIGNER):
+            read_one_moment()
+            later = log_queries.head() or head
+            return later.signed > head.signed and _is_remembered(later, folder)
+    return False
 
 
 def succession() -> Iterator[Finding]:

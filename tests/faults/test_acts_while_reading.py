@@ -1,0 +1,69 @@
+"""An act is done between two statements of somebody who only reads: they see the moment before it, whole."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+
+from makers.council import Council, Waiting
+from makers.projects import Works
+from micro_projects import doctor
+from micro_projects.disclosure.signing import checks as signing_checks
+from micro_projects.disclosure.signing.signer import sign_due
+from support.ballot import stamp
+from support.founded import PASSWORD
+from support.meanwhile import meanwhile
+
+pytestmark = pytest.mark.founded
+AT = "/sessions/FT-LH-2026-S01"
+
+
+def poll(client: Any, tag: str = "") -> Any:
+    return client.get(f"{AT}/state", headers={"If-None-Match": f'"{tag}"'})
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("watched", [False, True], ids=["alone", "a wall asks meanwhile"])
+def test_a_vote_that_is_called_while_a_members_page_is_drawn_reaches_them(
+    council: tuple[Council, Waiting], watched: bool
+) -> None:
+    sitting, _waiting = council
+    sitting.convene()
+    sitting.open(16)
+    sitting.open_item()
+    member, wall = sitting.app.test_client(), sitting.app.test_client()
+    member.post("/sign-in", data={"login": "council01", "password": PASSWORD})
+
+    def call() -> None:
+        sitting.call(1)
+        if watched:
+            poll(wall)
+
+    with meanwhile(call, at="FROM attendance"):
+        page = member.get(f"{AT}/seat").text
+    [tag] = re.findall(r'data-tag="([^"]+)"', page)
+    assert 'name="choice"' not in page
+    assert poll(member, tag).status_code == 200
+    assert 'name="choice"' in member.get(f"{AT}/seat").text
+
+
+@pytest.mark.postgres
+def test_doctor_takes_money_that_moves_while_it_looks_for_no_fault(works: Works, database_url: str) -> None:
+    stamp(database_url)
+    with meanwhile(works.born, at="posting.number, posting.act"):
+        found = doctor.examine(works.app)
+    assert [one for one in found if one.check == "8 ledger"] == []
+
+
+@pytest.mark.each_database
+def test_doctor_takes_a_head_that_is_signed_while_it_looks_for_no_fault(works: Works) -> None:
+    sign_due(works.app)
+
+    def sign() -> None:
+        works.born()
+        assert sign_due(works.app)
+
+    with meanwhile(sign, at="log_checkpoint.note"):
+        assert list(signing_checks.signer()) == []
