@@ -186,9 +186,9 @@ def replace(
     fixed = ahead or lineup(forum)
     assert forum.lot_id is not None
     assert fixed is not None
-    rows = queries.participants(forum.id)
-    kept = [p.row.code for p in rows if p.row.state != "out"]
-    asked = [p.row.code for p in rows]
+    rows = queries.asked(forum.id)
+    kept = [one.code for one in rows if one.state != "out"]
+    asked = [one.code for one in rows]
     dimensions = forum.dimensions.split()
     next_code = draw_rules.replacement(fixed.order, fixed.cells, dimensions, fixed.limits, kept, asked)
     if next_code is not None:
@@ -209,6 +209,6 @@ def replace(
 def _pass_on(forum: Forum, asked: Sequence[int], until: datetime, now: datetime) -> None:
     """The workers hear whom no letter reaches, by their numbers on the list, while there is time to answer."""
     if now < until and (unreached := passing_on.unreached(asked, forum.place_id)):
-        numbers = [str(one.number) for one in queries.numbered(forum.id) if one.row.person_id in unreached]
+        numbers = [str(n) for n, one in enumerate(queries.asked(forum.id), 1) if one.person_id in unreached]
         told = say(letters.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until)
         passing_on.ask_workers(forum.path, [(told, f"{actions.url(forum)}/run")], now)

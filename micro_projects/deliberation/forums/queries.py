@@ -198,6 +198,25 @@ def numbered(forum_id: int) -> list[Numbered]:
     return [Numbered(*row) for row in db.session.execute(query)]
 
 
+class Asked(NamedTuple):
+    """Of a participant, what a draw goes by."""
+
+    person_id: int | None
+    code: str
+    state: str
+
+
+def asked(forum_id: int) -> list[Asked]:
+    """Those of `numbered` in the same order, without asking what of their words is withheld: for within an act."""
+    return [Asked(*row) for row in db.session.execute(*_asked(forum_id))]
+
+
+@built_once
+def _asked(forum_id: int) -> Select[int | None, str, str]:
+    query = select(ForumParticipant.person_id, ForumParticipant.code, ForumParticipant.state)
+    return query.where(ForumParticipant.forum_id == forum_id).order_by(ForumParticipant.id)
+
+
 def came(rows: Iterable[Participant | Numbered]) -> int:
     """How many were there: who gave up their place and took another came once."""
     return len({one.row.person_id or -one.row.id for one in rows if one.row.came_at is not None})

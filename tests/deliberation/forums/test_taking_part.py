@@ -81,7 +81,9 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     worker.press(RUN, "本人答复不参加")  # who had said yes cannot come after all
     assert states() == ["out", "out", *["asked"] * 6]
     clock.forward(timedelta(days=3))
-    tick(inside)
+    with counted() as asked:
+        tick(inside)
+    assert not any("row_number() OVER (ORDER BY forum_participant" in one for one in asked), "the page's list"
     db.session.rollback()
     assert states()[:8] == ["out"] * 8
     assert kinds().count("forum.replaced") == 8
