@@ -8,7 +8,6 @@ import socket
 import statistics
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from collections.abc import Iterator, Mapping
@@ -217,9 +216,7 @@ def main() -> None:
     """SQLite, then PostgreSQL where its binaries are; both durable, on the disk of the temporary folder."""
     postgres.SPEED.update(DURABLE)
     turn = (float(sys.argv[1]) if len(sys.argv) > 1 else SECONDS) / TURNS
-    folder = Path(tempfile.mkdtemp(prefix=rundir.PREFIX))
-    folder.chmod(0o755)
-    (folder / "owner").write_text(str(os.getpid()))
+    folder = rundir.make(on_disk=True)
     try:
         kinds = [kind for kind in KINDS if kind == "sqlite" or postgres.binaries()]
         databases = Databases(folder)

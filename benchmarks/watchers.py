@@ -12,7 +12,6 @@ import random
 import re
 import statistics
 import sys
-import tempfile
 import threading
 import time
 from dataclasses import dataclass, field
@@ -242,9 +241,7 @@ def report(
 def main() -> None:
     """A small founded application on SQLite, two workers."""
     seconds = float(sys.argv[1]) if len(sys.argv) > 1 else SECONDS
-    folder = Path(tempfile.mkdtemp(prefix=rundir.PREFIX))
-    folder.chmod(0o755)
-    (folder / "owner").write_text(str(os.getpid()))
+    folder = rundir.make(on_disk=True)
     try:
         url = Databases(folder).fresh("sqlite", "founded", lambda empty: founded.fill(folder, empty))
         home = folder / "home"

@@ -1,7 +1,7 @@
 """Run every benchmark in turn, or those named, and write their sections of benchmarks/results.md.
 
-They are to take less than 20 minutes on two cores: the year that several stand on is played once, and long ones are
-shorter. One that is named runs whole, or with the numbers that follow its name.
+They are to take less than 20 minutes on two cores: modules are compiled once, the year and the founding that several
+stand on are played once, and long ones are shorter. One that is named runs whole, or with the numbers after its name.
 """
 
 from __future__ import annotations
@@ -43,7 +43,6 @@ PLAYED = (
     "voting-opens*",
     "ballot-*",
     "year-*",
-    "stations",
     "founded-sqlite",
 )
 """What `tests/support` keeps of the year in a run's folder."""
@@ -51,15 +50,18 @@ PLAYED = (
 
 def main(wanted: list[str]) -> None:
     """One section per benchmark; one that breaks says so and the next goes on. The others' sections stay."""
-    sys.path.insert(0, str(FOLDER))
+    sys.path[:0] = map(str, (FOLDER, ROOT / "tests"))
     from machine import describe
+    from support import rundir
 
     results = FOLDER / "results.md"
     known = _known(results.read_text(encoding="utf-8")) if results.exists() else {}
     paths = [path for path in sorted(FOLDER.glob("*.py")) if path.stem not in PARTS]
     numbers = tuple(word for word in wanted if word.isdigit())
     began = perf_counter()
-    with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as played:
+    with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as shared:
+        rundir.compile_once(Path(shared))
+        (played := Path(shared, "played")).mkdir()
         for path in paths:
             if (
                 path.stem not in wanted
@@ -84,7 +86,7 @@ def _known(text: str) -> dict[str, str]:
     return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py\b", one, re.MULTILINE))}
 
 
-def _section(path: Path, played: str, given: tuple[str, ...]) -> list[str]:
+def _section(path: Path, played: Path, given: tuple[str, ...]) -> list[str]:
     """Its heading and what it said."""
     told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"\n== {path.stem}", flush=True)
@@ -113,13 +115,13 @@ def one(played: Path, path: str) -> None:
 
     make, remove = rundir.make, rundir.remove
 
-    def furnished() -> Path:
-        folder = make()
+    def furnished(*, on_disk: bool = False) -> Path:
+        folder = make(on_disk=on_disk)
         _copy(played.iterdir(), folder)
         return folder
 
     def cleared(folder: Path) -> None:
-        if not (played / "sqlite-template_year.done").exists():
+        if any(not (played / done.name).exists() for done in folder.glob("sqlite-template_*.done")):
             _copy((found for pattern in PLAYED for found in folder.glob(pattern)), played)
         remove(folder)
 

@@ -18,9 +18,9 @@ ROOMY = 3 * 1024**3
 """Free bytes of memory that a whole run may need."""
 
 
-def make() -> Path:
-    """A new run's folder; folders of runs that died are swept first."""
-    fits = os.access(MEMORY, os.W_OK) and room(MEMORY) > ROOMY
+def make(*, on_disk: bool = False) -> Path:
+    """A new run's folder; folders of runs that died are swept first. `on_disk`: where durable writes are measured."""
+    fits = not on_disk and os.access(MEMORY, os.W_OK) and room(MEMORY) > ROOMY
     root = MEMORY if fits else Path(tempfile.gettempdir())
     for old in root.glob(f"{PREFIX}*"):
         if _dead(old):
