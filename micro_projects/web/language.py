@@ -73,10 +73,9 @@ class _English(Translations):
     ugettext = gettext
 
 
-@made_once
-def _english() -> Translations:
+def _read(files: str) -> Translations:
     catalogue = _English()
-    for path in sorted((_FOLDER / "en").rglob("*.po")):
+    for path in sorted((_FOLDER / "en").glob(files)):
         compiled = BytesIO()
         with path.open("rb") as po:
             messages = read_po(po, locale="en")
@@ -92,9 +91,16 @@ def _english() -> Translations:
     return catalogue
 
 
-def in_english(msgid: str) -> str:
-    """A message's English, whatever language is asked for: for what is printed in both."""
-    found: str = _english().gettext(msgid)
+_english = made_once(lambda: _read("**/*.po"))
+_english_of = cache(_read)
+
+
+def in_english(msgid: str, file: str = "") -> str:
+    """A message's English, whatever language is asked for: for what is printed in both.
+
+    `file`, below translations/en, is the only one to be read: all of them take 4 MiB and half a second.
+    """
+    found: str = (_english_of(file) if file else _english()).gettext(msgid)
     return found
 
 

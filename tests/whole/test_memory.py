@@ -18,6 +18,8 @@ import pytest
 
 from micro_projects import commands, packages
 from micro_projects.community.people.roll.clue_rules import initials
+from micro_projects.disclosure.checking import printed
+from micro_projects.disclosure.checking.words import WORDS
 from micro_projects.execution.bank.orders import files, layout
 from micro_projects.extensions import Base, db
 from micro_projects.founding import template
@@ -25,6 +27,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.word_diff import changes
 from micro_projects.proposals.similar.rules import Text, most_alike, weights
 from micro_projects.tables.saving import saved
+from micro_projects.web.language import in_english
 from support import ballot
 from support.code import ROOT
 from support.serving import COMMAND, PATIENCE, Served
@@ -76,6 +79,25 @@ def test_a_start_compiles_no_columns_annotation():
         if isinstance(said, str) and said.startswith("Mapped[")
     }
     assert as_text == set()
+
+
+CHECKING = """
+import sys
+sys.addaudithook(lambda event, told: event == "open" and str(told[0]).endswith(".po") and print(told[0]))
+from micro_projects.disclosure.checking import printed
+printed.page_bytes()
+"""
+
+
+def test_the_page_that_checks_reads_one_file_of_english():
+    read = subprocess.run(
+        [sys.executable, "-c", CHECKING], cwd=ROOT, capture_output=True, check=True, text=True
+    )
+    assert [Path(one).name for one in read.stdout.splitlines()] == ["check.po"]
+
+
+def test_that_file_has_all_the_words_of_the_page_that_checks():
+    assert printed.words("en", script=False) == {key: in_english(said) for key, said in WORDS.items()}
 
 
 ASKING = """

@@ -34,6 +34,8 @@ MODULES = (
 )
 """Lowest first."""
 ED25519 = "noble-ed25519-3.2.0.js"
+ENGLISH = "disclosure/check.po"
+"""It has all of `WORDS`, also those that other files have too."""
 _IMPORT = re.compile(r"^import [^;]*;\n", re.M)
 _EXPORT = re.compile(r"^export (?=const|function|async|class)", re.M)
 _EXPORTED = re.compile(r"^export \{([^}]*)\};$", re.M)
@@ -61,7 +63,7 @@ def address(
 def words(lang: str, *, script: bool = True) -> dict[str, str]:
     """The page's words of a language, ``zh`` or ``en``: those the script uses, or all."""
     keys = FOR_THE_SCRIPT if script else WORDS
-    return {key: in_english(WORDS[key]) if lang == "en" else WORDS[key] for key in keys}
+    return {key: in_english(WORDS[key], ENGLISH) if lang == "en" else WORDS[key] for key in keys}
 
 
 @cache
