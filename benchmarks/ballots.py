@@ -120,8 +120,9 @@ def load(address: str, requests: list[Request], course: Course, seconds: float) 
 def voters(served: Served) -> list[Request]:
     """Each client's own voter, signed in, with a ballot to cast again and again."""
     made: list[Request] = []
-    for login in LOGINS:
-        with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+    with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+        for login in LOGINS:
+            client.cookies.clear()
             voter = Visitor(client, login).sign_in(PASSWORD)
             form = voter.get(f"/rounds/{ballot.ROUND}/vote").form("/vote")
             fields = [("csrf_token", str(form.values["csrf_token"]))]
@@ -168,7 +169,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
         until = time.monotonic() + 2 * PATIENCE
         while time.monotonic() < until:
             try:
-                httpx.get(f"{address}/healthz")
+                httpx.get(f"{address}/healthz", verify=False)  # http: no certificates are loaded
                 break
             except httpx.TransportError:
                 time.sleep(0.05)

@@ -10,7 +10,7 @@ from datetime import date, timedelta
 
 from acts import Watch
 from counting import generated
-from large_plays import PROJECTS, cast, community
+from large_plays import PROJECTS, cast, community, without_clues
 from sqlalchemy import insert, select
 from tables import drawn
 
@@ -87,6 +87,7 @@ def play_reaching(watch: Watch) -> None:
             story.clock.forward(timedelta(hours=24))
             deliver(story)
         with watch.away():
+            without_clues()
             story.open_cycle()
             story.advance({"项目": 10_000})
             story.freeze()

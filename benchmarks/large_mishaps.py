@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import timedelta
 
 from acts import Watch
-from large_plays import BALLOTS, PROJECTS, PROPOSALS, cast, community, opened
+from large_plays import BALLOTS, PROJECTS, PROPOSALS, cast, community, opened, without_clues
 from sqlalchemy import select
 
 from makers.oversight import Watched
@@ -85,6 +85,7 @@ def play_tie(watch: Watch) -> None:
     """Two projects have the same votes and cost, and money is there for one; by equal shares."""
     with community(watch, BALLOTS) as story, boards.at_once():
         with watch.away():
+            without_clues()
             story.open_cycle(pool=500_000_00, rule="mes_add1+greedy")
             story.advance({"一": 300_000, "二": 300_000})
             story.freeze()
@@ -103,6 +104,7 @@ def play_few(watch: Watch) -> None:
     """Too few voted: the council resolves in their place."""
     with community(watch, BALLOTS) as story, boards.at_once():
         with watch.away():
+            without_clues()
             story.open_cycle(min_turnout=10_000)
             made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
             story.freeze()

@@ -89,6 +89,12 @@ def put_on_roll(more: int) -> None:
     renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False)
 
 
+def without_clues() -> None:
+    """The clock leaves out how people are found half typed: no vote asks, and `play_forum` measures those acts."""
+    with act():
+        db.session.execute(update(RollEntry).values(has_clues=True))
+
+
 def cast(round_: Round, *, alike: bool = False) -> None:
     """Ballots as voters cast them, put there in bulk; `alike`: as many for one project as for the other."""
     drawn = random.Random(1)
@@ -115,6 +121,7 @@ def opened(watch: Watch, story: Story) -> None:
     """A round frozen and opened, its sealed ballots cast."""
     calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
     with watch.away():
+        without_clues()
         story.open_cycle()
         story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
     story.freeze()

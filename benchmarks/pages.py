@@ -19,7 +19,7 @@ from micro_projects.app import create_app
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.listing.queries import derived
-from support import ballot, rundir, year
+from support import ballot, engines, quick, rundir, year
 from support.databases import Databases
 from support.founded import PASSWORD
 from support.routes import addresses
@@ -163,6 +163,8 @@ def figures(
     app: Flask, pages: dict[str, str], size: int, *, signed_out: bool = True
 ) -> Iterator[list[object]]:
     """One row per page."""
+    with app.app_context():
+        engines.share_compiled(db.engine)
     visitor, reader = app.test_client(), signed_in(app, READER)
     for name, path in pages.items():
         asked = []
@@ -244,6 +246,7 @@ def every_kind(folder: Path) -> str:
 def main() -> None:
     """A year played through the pages, then copies of its first proposal in bulk."""
     folder = rundir.make()
+    quick.templates(folder / "templates")  # compiling belongs to the warm-up: once for all applications
     try:
         print(
             f"CPU of a request in process, {RUNS} after {WARM_UP}, by turns with the same template filled again from "

@@ -62,7 +62,7 @@ def _wait(address: str) -> None:
     until = time.monotonic() + PATIENCE
     while True:
         try:
-            httpx.get(address, timeout=PATIENCE).raise_for_status()
+            httpx.get(address, timeout=PATIENCE, verify=False).raise_for_status()
             return
         except httpx.TransportError:
             if time.monotonic() > until:

@@ -13,6 +13,7 @@ from similar import RUNS, application, in_bulk, words
 from sqlalchemy import insert, select
 
 from machine import table
+from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -62,9 +63,10 @@ def fill() -> str:
                 }
             )
             for term in similar_rules.weights(title, wish):
-                terms += [{"term": term, "kind": one, "project_id": key} for one in (kind, "")]
-        for model, rows in ((SubjectRow, subjects), (PastProject, entries), (PastTerm, terms)):
+                terms += [(term, one, key) for one in (kind, "")]
+        for model, rows in ((SubjectRow, subjects), (PastProject, entries)):
             connection.execute(insert(model), rows)
+        bulk.put(PastTerm, "term kind project_id", terms)
     db.session.commit()
     return str(where["path"])
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import random
+import sys
 import time
 from datetime import timedelta
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +16,7 @@ from sqlalchemy import Connection, insert, select, text
 
 from config import from_environment
 from machine import table
+from micro_projects import bulk
 from micro_projects.app import create_app
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
@@ -25,8 +28,8 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
-from micro_projects.proposals.similar.actions import rows_of
 from micro_projects.proposals.similar.models import SimilarTerm
+from micro_projects.proposals.similar.rules import weights
 from support import founded, rundir
 from support.databases import Databases
 
@@ -90,9 +93,17 @@ def words(draw: random.Random, number: int) -> tuple[str, str]:
     )
 
 
+@cache
+def texts(count: int) -> list[tuple[str, str, tuple[str, ...]]]:
+    """Title, problem and the words by which they are found: the same for both databases."""
+    draw = random.Random(1)
+    said = [words(draw, n) for n in range(count)]
+    return [(*one, tuple(map(sys.intern, weights(*one)))) for one in said]
+
+
 def fill() -> int:
     """Rows in bulk; the community's id."""
-    draw, pack = random.Random(1), Pack().frozen().decode()
+    pack = Pack().frozen().decode()
     place = db.session.scalars(select(Place).where(Place.level == "community").order_by(Place.id)).first()
     author = db.session.scalars(select(Person).order_by(Person.id)).first()
     assert place is not None and author is not None
@@ -112,8 +123,11 @@ def fill() -> int:
     connection.execute(insert(SubjectRow), [subject | {"cycle_id": None}])
     connection.execute(insert(Cycle), [cycle])
     for start in range(0, PROPOSALS, 2_000):
-        for model, rows in _some(draw, first, *where, range(start, start + 2_000)):
+        for model, rows in _some(first, *where, range(start, start + 2_000)):
             connection.execute(insert(model), rows)
+        some = enumerate(texts(PROPOSALS)[start : start + 2_000], first + 1 + start)
+        terms = [(where[0], term, key) for key, (*_, found) in some for term in found]
+        bulk.put(SimilarTerm, "place_id term proposal_id", terms)
     db.session.commit()
     if db.engine.dialect.name == "postgresql":  # as its autovacuum would
         db.session.execute(text("ANALYZE"))
@@ -137,12 +151,10 @@ def in_bulk(*, orphans: bool = False) -> Connection:
     return connection
 
 
-def _some(
-    draw: random.Random, cycle: int, place_id: int, path: str, author: int, numbers: range
-) -> list[tuple[type, Any]]:
-    subjects, proposals, versions, terms = [], [], [], []
+def _some(cycle: int, place_id: int, path: str, author: int, numbers: range) -> list[tuple[type, Any]]:
+    subjects, proposals, versions = [], [], []
     for n in numbers:
-        key, (title, problem) = cycle + 1 + n, words(draw, n)
+        key, (title, problem, _) = cycle + 1 + n, texts(PROPOSALS)[n]
         subjects.append(
             {
                 "id": key,
@@ -185,8 +197,7 @@ def _some(
                 "made_at": START,
             }
         )
-        terms += rows_of(key, place_id, title, problem)
-    return [(SubjectRow, subjects), (Proposal, proposals), (ProposalVersion, versions), (SimilarTerm, terms)]
+    return [(SubjectRow, subjects), (Proposal, proposals), (ProposalVersion, versions)]
 
 
 def ask(place_id: int) -> tuple[list[float], int]:
