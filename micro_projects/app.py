@@ -134,6 +134,7 @@ def _engine_options(url: str) -> dict[str, Any]:
     """Errors are logged whole: without the values, among which are ballots' contents and people's words.
 
     The application has more than a thousand statements, of some 50 kB compiled: all are kept, not the usual 500.
+    Each connection to SQLite keeps few of them prepared (docs/decisions/worker-memory.md).
     """
     every = {"hide_parameters": True, "execution_options": {"compiled_cache": Compiled(2000)}}
     if url.startswith("sqlite"):
@@ -141,7 +142,7 @@ def _engine_options(url: str) -> dict[str, Any]:
             **every,
             "pool_size": 6,  # one for each thread: a new one reads all tables first
             "pool_use_lifo": True,
-            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 400},
+            "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 128},
         }
     return {**every, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True}
 
