@@ -202,10 +202,10 @@ def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]
     first = max(today + LEAD, date(year, 1, 1))
     days = [first + timedelta(days=n) for n in (0, 29, 44, 86, 120)]
     names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
-    return {"year": year, **dict(zip(names, days, strict=True)), **dict(_typed(pack or Pack()))}
+    return {"year": year, **dict(zip(names, days, strict=True)), **dict(as_typed(pack or Pack()))}
 
 
-def _typed(pack: Pack) -> Iterator[tuple[str, Any]]:
+def as_typed(pack: Pack) -> Iterator[tuple[str, Any]]:
     """A pack's rules as the fields hold them."""
     for entry in ENTRIES.values():
         value = getattr(pack, entry.name)

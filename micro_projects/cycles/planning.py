@@ -6,9 +6,10 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 
+from flask import get_template_attribute
 from flask_babel import gettext as _
 
-from micro_projects.cycles.forms import Input, PlanCycle, inputs
+from micro_projects.cycles.forms import Input, PlanCycle, as_typed, inputs
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, Entry
@@ -33,6 +34,8 @@ class Line:
     unit: str
     """Written behind the number."""
     when: tuple[str, ...]
+    written: str = ""
+    """The whole field as the page has it, where nothing was typed and all is as usual."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +69,22 @@ def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
     differs = last is not None and form.typed(one) not in (None, was)
     if differs or was != _value(_USUAL, one):
         return replace(line, was=_shown(one, was), differs=differs)
+    field = form[one.name]
+    if field.raw_data is None and not field.errors:
+        data, written = _untouched(language())[one.name]
+        return written if field.data == data else line
     return line
+
+
+@cache
+def _untouched(spoken: str) -> dict[str, tuple[Any, Line]]:
+    """What each field usually holds, and its line written with that: the same in every community and year."""
+    form = PlanCycle(formdata=None, data=dict(as_typed(_USUAL)), meta={"csrf": False})
+    rule = get_template_attribute("cycles/_rules.html", "rule")
+    return {
+        name: (form[name].data, replace(line, written=rule(form[name], line, None)))
+        for name, line in _usual(spoken).items()
+    }
 
 
 @cache

@@ -20,7 +20,7 @@ from wtforms.fields.core import UnboundField
 from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
 from wtforms.widgets import Input, TextInput
-from wtforms.widgets.core import clean_key
+from wtforms.widgets import core as widgets
 
 from micro_projects.kernel import contacts, text
 from micro_projects.kernel.clock import YEARS as YEARS
@@ -122,10 +122,11 @@ def attributes(**given: object) -> Markup:
 
 @lru_cache(maxsize=256)
 def _key(name: str) -> str:
-    return str(as_text(clean_key(name)))
+    return str(as_text(widgets.clean_key(name)))
 
 
 Input.html_params = staticmethod(attributes)
+widgets.html_params = attributes  # lists and long texts ask their module
 
 
 @cache

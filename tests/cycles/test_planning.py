@@ -213,6 +213,15 @@ def test_last_years_rules_are_filled_in_and_what_differs_is_marked(client, app, 
     assert "75%" in page
 
 
+def test_what_one_person_typed_is_given_back_and_is_not_on_the_next_page(client, founded):
+    sign_in(client, "worker1")
+    usual = client.get(NEW).text.partition('<details class="more fold"')[2].partition("</form>")[0]
+    assert re.search(rf'name="seconders"[^>]*value="{Pack().seconders}"', usual)
+    page = plan(client, seconders="03", year="x").text
+    assert re.search(r'name="seconders"[^>]*value="03"', page)
+    assert usual in client.get(NEW).text
+
+
 def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
     sign_in(client, "moderator")
     assert "莲花社区现在没有周期" in client.get("/desk").get_data(as_text=True)
