@@ -141,7 +141,7 @@ def proposal(code: str) -> Any:
     life = showing.life(p)
     point = point_queries.newest(p.id)
     held = holds.Held((), ()) if p.state in FREE else holds.of_subject(p.id)
-    deferred = deferring.why(p, sheet.deferral)
+    deferred = deferring.why(sheet)
     text, because = (
         withheld.told_with_reason(sheet.version, sheet.screening) if sheet.version else (None, None)
     )

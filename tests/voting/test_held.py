@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
+import pytest
 from flask import g
 
 from micro_projects.disclosure.log import queries as notices
@@ -12,14 +13,15 @@ from micro_projects.disclosure.objections.actions import Said, file_objection
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
+from support.statements import VISITOR, counted
 
 
-def object_to(story, proposal, kind):
+def object_to(story, proposal, kind, who="resident20"):
     """Somebody objects to a proposal's notice; the objection's code."""
     notice = notices.newest(proposal.id, kind)[0]
     with act() as now:
         said = Said(proposal.ref, "没有征求三号楼的意见。")
-        return file_objection(story.actor("resident20"), notice, said, now).code
+        return file_objection(story.actor(who), notice, said, now).code
 
 
 def lede(client, address, lang="zh"):
@@ -52,6 +54,21 @@ def test_one_left_off_the_ballot_says_why(story, client):
     assert why in client.get(address).get_data(as_text=True)
     assert lede(client, f"{address}/conditions") == f"四项都已具备。{why}"
     assert "was still open when the list" in lede(client, f"{address}/conditions", "en")
+
+
+@pytest.mark.each_database
+def test_each_one_left_off_tells_its_own_reason_within_the_statements_of_any_page(story, client):
+    story.open_cycle()
+    lacking = story.advance({"晾衣架": 20_000}, ("risk", "legality"))[0]
+    held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    codes = [object_to(story, held, "D2", who) for who in ("resident20", "resident21")]
+    story.freeze()
+    for one, why in ((held, f"异议{'、'.join(codes)}还没有办结，所以顺延。"), (lacking, "所以顺延。还缺：")):
+        address = f"/proposals/{one.code}"
+        assert why in client.get(address).text
+        with counted() as asked:
+            client.get(address)
+        assert len(asked) <= VISITOR
 
 
 def test_one_whose_conditions_were_lacking_says_so(story, client):

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from flask import render_template
 from markupsafe import Markup
-from sqlalchemy import Executable, and_, or_, select
+from sqlalchemy import Executable, Select, and_, or_, select
 
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import rules as objection_rules
@@ -49,10 +49,11 @@ def _of_subject(subject_id: int) -> Executable:
     )
 
 
-def at(subject_id: int, kind: str, then: datetime) -> Sequence[Objection]:
+def select_at(subject_id: object, kind: object, then: object) -> Select[Objection]:
     """Those to notices of a kind that held a subject at an instant, settled since or not."""
-    query = (
+    return (
         select(Objection)
+        .select_from(Objection)
         .join(Notice, Notice.id == Objection.notice_id)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(
@@ -63,7 +64,6 @@ def at(subject_id: int, kind: str, then: datetime) -> Sequence[Objection]:
             or_(Objection.state.in_(objection_rules.OPEN), Objection.state_since > then),
         )
     )
-    return db.session.scalars(query.order_by(Objection.id)).all()
 
 
 def who(objection: Objection) -> Sentence:

@@ -68,7 +68,7 @@ def conditions(code: str) -> Any:
     actor, sheet = me_or_none(), page_queries.sheet(code)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
-    deferred = deferring.why(p, sheet.deferral)
+    deferred = deferring.why(sheet)
     may_record = p.state in condition_rules.OPEN and may(actor, "proposal.condition", p.place_id, p.path)
     return render_template(
         "proposals/conditions/conditions.html",

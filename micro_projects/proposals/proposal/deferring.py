@@ -6,21 +6,18 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal import queries as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.objections import holds
 from micro_projects.disclosure.periods.queries import gains_days, runs_again
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import due_queries
-from micro_projects.proposals.proposal import letters, queries, rules
-from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal import deferral_queries, letters, queries
 from micro_projects.proposals.proposal.moving import take_each
-from micro_projects.proposals.proposal.page_queries import sheet
+from micro_projects.proposals.proposal.page_queries import Sheet
 from micro_projects.web.sentence import Sentence, say
 
 BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
@@ -42,11 +39,11 @@ NOT_FOR_CONDITIONS = (EXCLUDED, NO_LIST[EXCLUDED], COUNTED)
 """Reasons that meeting the conditions does not take away."""
 
 
-def why(proposal: Proposal, deferral: str | None = None) -> Sentence | None:
-    """The reason of the newest deferral, whose facts a `Sheet` has read already; None when it is not deferred."""
-    if proposal.state != "deferred":
+def why(read: Sheet) -> Sentence | None:
+    """The reason of the newest deferral, with no statement; None when it is not deferred."""
+    if read.proposal.state != "deferred":
         return None
-    facts: Any = canonical.load((deferral or sheet(proposal.code).deferral or "{}").encode())
+    facts: Any = canonical.load((read.deferral or "{}").encode())
     instead = NO_LIST if facts.get("no_list") else {}
     if facts.get("excluded"):
         return say(instead.get(EXCLUDED, EXCLUDED))
@@ -57,21 +54,15 @@ def why(proposal: Proposal, deferral: str | None = None) -> Sentence | None:
     before = facts.get("from")
     if before == "selected":
         return say(RESULT_UPHELD)
-    reason = _left_off(proposal) if before == "advanced" else say(BY_COUNCIL)
+    reason = _left_off(read) if before == "advanced" else say(BY_COUNCIL)
     return replace(reason, msgid=instead.get(reason.msgid, reason.msgid))
 
 
-def _left_off(proposal: Proposal) -> Sentence:
-    """What kept it off the list when that was fixed; a notice from before the last vote is none."""
-    history = journal.history(proposal.ref)
-    voted = [e.at for e in history if e.act == "proposal.advance"]
-    then = [e.at for e in history if e.act in rules.DEFERRALS][-1]
-    held = holds.at(proposal.id, "D2", then)
-    if held:
-        return say(OBJECTED, codes={"names": [one.code for one in held]})
-    newest = notices.newest(proposal.id, "D2")
-    released = newest[1].released_at if newest and all(at <= newest[0].posted_at for at in voted) else None
-    return say(INCOMPLETE if released and released <= then else ON_NOTICE)
+def _left_off(read: Sheet) -> Sentence:
+    """What kept it off the list when that was fixed."""
+    if read.objected:
+        return say(OBJECTED, codes={"names": deferral_queries.codes(read.objected)})
+    return say(INCOMPLETE if read.d2_let_go else ON_NOTICE)
 
 
 def defer_left(cycle_id: int, now: datetime) -> None:

@@ -10,7 +10,6 @@ from sqlalchemy import (
     ColumnElement,
     CompoundSelect,
     Executable,
-    ScalarSelect,
     Select,
     Text,
     case,
@@ -37,7 +36,7 @@ from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
-from micro_projects.proposals.proposal import lost_days, owed_queries, rules
+from micro_projects.proposals.proposal import deferral_queries, lost_days, owed_queries, rules
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.life import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 from micro_projects.proposals.proposal.models import (
@@ -50,7 +49,7 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
 )
 from micro_projects.proposals.proposal.queries import carry_until, seconded_by
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, fixed
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
@@ -246,6 +245,9 @@ class Sheet(NamedTuple):
     """The facts of its newest deferral."""
     office_asks_by: datetime | None = None
     """Of a refused one: `due_queries.asking_limit`."""
+    objected: str | None = None
+    d2_let_go: bool | None = None
+    """Of a deferred one: `deferral_queries.objected` and `let_go`."""
 
 
 def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
@@ -292,8 +294,10 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
             case((Proposal.state == "deferred", round_over(Cycle.id))),
             case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year))),
-            case((Proposal.state == "deferred", _deferral())),
+            case((Proposal.state == "deferred", deferral_queries.newest(JournalEntry.facts))),
             case((Proposal.state == "refused", asking_limit())),
+            case((Proposal.state == fixed("deferred"), deferral_queries.objected())),
+            case((Proposal.state == fixed("deferred"), deferral_queries.let_go())),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)
@@ -313,12 +317,6 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
         .outerjoin(copied, copied.id == Proposal.copied_from_id)
         .where(named.kind == "proposal", named.code == code)
     )
-
-
-def _deferral() -> ScalarSelect[str]:
-    query = select(JournalEntry.facts).order_by(JournalEntry.id.desc()).limit(1).correlate(Proposal)
-    query = query.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act.in_(rules.DEFERRALS))
-    return query.scalar_subquery()
 
 
 class Past(NamedTuple):
