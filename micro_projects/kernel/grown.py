@@ -25,15 +25,17 @@ def _shortened(whole: Any, last: str) -> type:
     length = whole._fields.index(last) + 1
     first, later = whole._fields[:length], whole._fields[length:]
 
-    @wraps(whole.__new__)
-    def new(cls: Any, *args: Any, **named: Any) -> Any:
-        values = whole(*args, **named)
+    def cut(cls: Any, values: Any) -> Any:
         made = tuple.__new__(cls, values[:length])
         made._later = values[length:]
         return made
 
+    @wraps(whole.__new__)
+    def new(cls: Any, *args: Any, **named: Any) -> Any:
+        return cut(cls, whole(*args, **named))
+
     def replace(self: Any, /, **changed: Any) -> Any:
-        return type(self)(*whole(*self, *self._later)._replace(**changed))
+        return cut(type(self), whole._make(self + self._later)._replace(**changed))
 
     members = {
         "__module__": whole.__module__,

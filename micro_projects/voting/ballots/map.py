@@ -28,7 +28,7 @@ def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
 
 def _told(item: Item, number: int, grid: str) -> Item:
     """With its number, and its grid unless the text of its place says it already."""
-    return item._replace(number=number, grid="" if names(item.location, grid) else grid)
+    return item._replace(number=number, grid=grid if grid and not names(item.location, grid) else "")
 
 
 def on_page(projects: Sequence[RoundProject]) -> Located | None:
