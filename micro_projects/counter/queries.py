@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, and_, case, exists, or_, select
@@ -87,15 +87,25 @@ def seeking_seconds(place_id: int) -> Sequence[Proposal]:
 
 def offices(person_id: int, now: datetime) -> tuple[str, ...]:
     """The paths of the places where somebody holds a role, or is about to."""
+    return tuple(db.session.scalars(*_offices(person_id, now.astimezone(ZONE).date())))
+
+
+@built_once
+def _offices(person_id: int, today: date) -> Select[str]:
     query = select(Place.path).join(RoleHolding, RoleHolding.place_id == Place.id)
-    not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > now.astimezone(ZONE).date())
-    return tuple(db.session.scalars(query.where(RoleHolding.person_id == person_id, not_over)))
+    not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
+    return query.where(RoleHolding.person_id == person_id, not_over)
 
 
 def notices(paths: Sequence[str], now: datetime, limit: int) -> Sequence[Notice]:
     """Notices of a community and of what lies above it to which one may still object, the first to end first."""
+    return db.session.scalars(*_notices(list(paths), now, limit)).all()
+
+
+@built_once
+def _notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
-    return db.session.scalars(query.order_by(Notice.ends_at, Notice.id).limit(limit)).all()
+    return query.order_by(Notice.ends_at, Notice.id).limit(limit)
 
 
 def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:

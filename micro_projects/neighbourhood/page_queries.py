@@ -46,9 +46,13 @@ class Figures(NamedTuple):
 
 def reportable(place_id: int, limit: int = PROJECTS) -> Sequence[Project]:
     """A community's newest projects, to choose the one something is wrong with: one statement."""
+    return db.session.scalars(*_reportable(place_id, limit)).all()
+
+
+@built_once
+def _reportable(place_id: int, limit: int) -> Select[Project]:
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
-    query = query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
-    return db.session.scalars(query).all()
+    return query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
 
 
 def figures(place_id: int) -> list[Figures]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, func, select
+from sqlalchemy import ColumnElement, Executable, Select, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -68,12 +68,7 @@ def rounds(project_id: int) -> list[Round]:
     """Every acceptance of a project, newest first: three statements."""
     rows = [(r[0], r[1], r[2], r[3], r[4]) for r in db.session.execute(*_rounds(project_id))]
     lines: dict[int, list[Line]] = {row[0].id: [] for row in rows}
-    items = db.session.scalars(
-        select(CheckItem)
-        .join(Acceptance, Acceptance.id == CheckItem.acceptance_id)
-        .where(Acceptance.project_id == project_id)
-        .order_by(CheckItem.number)
-    ).all()
+    items = db.session.scalars(*_items(project_id)).all()
     turns = _turns([item.id for item in items]) if items else {}
     for item in items:
         lines[item.acceptance_id].append(Line(item, turns.get(item.id, ())))
@@ -95,18 +90,28 @@ def _rounds(project_id: int) -> Executable:
     )
 
 
+@built_once
+def _items(project_id: int) -> Select[CheckItem]:
+    query = select(CheckItem).join(Acceptance, Acceptance.id == CheckItem.acceptance_id)
+    return query.where(Acceptance.project_id == project_id).order_by(CheckItem.number)
+
+
 def _turns(items: Sequence[int]) -> dict[int, list[Turn]]:
-    query = (
+    made: dict[int, list[Turn]] = {}
+    for turn, name, photo in db.session.execute(*_turns_of(items)):
+        made.setdefault(turn.item_id, []).append(Turn(turn, name, photo))
+    return made
+
+
+@built_once
+def _turns_of(items: Sequence[int]) -> Executable:
+    return (
         select(CheckTurn, Person.public_name, File)
         .join(Person, Person.id == CheckTurn.by_id)
         .outerjoin(File, File.id == CheckTurn.file_id)
         .where(CheckTurn.item_id.in_(items))
         .order_by(CheckTurn.id)
     )
-    made: dict[int, list[Turn]] = {}
-    for turn, name, photo in db.session.execute(query):
-        made.setdefault(turn.item_id, []).append(Turn(turn, name, photo))
-    return made
 
 
 def item(acceptance_id: int, number: int) -> CheckItem:
@@ -143,6 +148,14 @@ class Heard(NamedTuple):
 
 def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
     """What residents said, newest first, before an id (0: from the newest): two statements."""
+    asked = _impressions(project_id, before, limit, paged=bool(before))
+    rows = [(r[0], r[1], r[2], r[3]) for r in db.session.execute(*asked)]
+    standing = conduct.standing_of({"impression": [row[0].id for row in rows]}) if rows else {}
+    return [Heard(*row, standing["impression", row[0].id]) for row in rows]
+
+
+@built_once
+def _impressions(project_id: int, before: int, limit: int, *, paged: bool) -> Executable:
     query = (
         select(Impression, Person.public_name, File, ImpressionAnswer)
         .join(Person, Person.id == Impression.author_id)
@@ -152,11 +165,7 @@ def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
         .order_by(Impression.id.desc())
         .limit(limit)
     )
-    if before:
-        query = query.where(Impression.id < before)
-    rows = [(r[0], r[1], r[2], r[3]) for r in db.session.execute(query)]
-    standing = conduct.standing_of({"impression": [row[0].id for row in rows]}) if rows else {}
-    return [Heard(*row, standing["impression", row[0].id]) for row in rows]
+    return query.where(Impression.id < before) if paged else query
 
 
 def faults_said(project_id: int) -> tuple[int, int]:

@@ -133,14 +133,19 @@ def postings(
     span: tuple[datetime, datetime] | None = None,
 ) -> Sequence[Line]:
     """A cycle's postings, newest first, before a number (0: from the newest); of one project, of a stretch of time."""
-    query = _lines().where(Posting.cycle_id == cycle_id).order_by(Posting.number.desc()).limit(limit)
+    query, given = _newest(cycle_id, limit)
     if before:
         query = query.where(Posting.number < before)
     if about:
         query = query.where(SubjectRow.kind == "project", SubjectRow.code == about)
     if span:
         query = query.where(Posting.at >= span[0], Posting.at < span[1])
-    return [Line(*row) for row in db.session.execute(query)]
+    return [Line(*row) for row in db.session.execute(query, given)]
+
+
+@built_once
+def _newest(cycle_id: int, limit: int) -> Any:
+    return _lines().where(Posting.cycle_id == cycle_id).order_by(Posting.number.desc()).limit(limit)
 
 
 def between(cycle_id: int, since: datetime, until: datetime) -> Sequence[Line]:
@@ -152,9 +157,13 @@ def between(cycle_id: int, since: datetime, until: datetime) -> Sequence[Line]:
 
 def stretch(cycle_id: int) -> tuple[datetime, datetime] | None:
     """When a cycle's first and newest posting were; None without any."""
-    query = select(func.min(Posting.at), func.max(Posting.at)).where(Posting.cycle_id == cycle_id)
-    row: Any = db.session.execute(query).one()
+    row: Any = db.session.execute(*_stretch(cycle_id)).one()
     return None if row[0] is None else (row[0], row[1])
+
+
+@built_once
+def _stretch(cycle_id: int) -> Select[datetime, datetime]:
+    return select(func.min(Posting.at), func.max(Posting.at)).where(Posting.cycle_id == cycle_id)
 
 
 def next_number(cycle_id: int) -> int:

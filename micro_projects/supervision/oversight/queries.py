@@ -200,7 +200,12 @@ class Seat(NamedTuple):
 
 def seats_shown(project_id: int) -> Sequence[Seat]:
     """Seats with public names, in order, one statement."""
-    query = (
+    return [Seat(*row) for row in db.session.execute(*_seats_shown(project_id))]
+
+
+@built_once
+def _seats_shown(project_id: int) -> Executable:
+    return (
         select(
             Supervisor.person_id,
             Person.public_name,
@@ -216,7 +221,6 @@ def seats_shown(project_id: int) -> Sequence[Seat]:
         .where(Supervisor.project_id == project_id)
         .order_by(Supervisor.rank)
     )
-    return [Seat(*row) for row in db.session.execute(query)]
 
 
 def overdue_lots(now: datetime) -> Sequence[Supervision]:
@@ -280,6 +284,13 @@ class Visit(NamedTuple):
 
 def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]:
     """A project's visits, newest first, before an id (0: from the newest): one statement."""
+    return [
+        Visit(*row) for row in db.session.execute(*_visits(project_id, limit, before, paged=bool(before)))
+    ]
+
+
+@built_once
+def _visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executable:
     wrong = (
         select(func.count())
         .where(InspectionItem.inspection_id == Inspection.id, InspectionItem.found == "no")
@@ -300,9 +311,7 @@ def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]
         .order_by(Inspection.id.desc())
         .limit(limit)
     )
-    if before:
-        query = query.where(Inspection.id < before)
-    return [Visit(*row) for row in db.session.execute(query)]
+    return query.where(Inspection.id < before) if paged else query
 
 
 def inspection(code: str) -> Inspection:

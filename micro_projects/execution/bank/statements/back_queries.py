@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from datetime import date
 from typing import NamedTuple
 
 from sqlalchemy import BigInteger, ColumnElement, Executable, and_, exists, func, or_, select, type_coerce
@@ -56,6 +57,11 @@ class SentOut(NamedTuple):
 
 def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
     """Payments of these sums in a place and below it, but those reversed and advances to be paid back whole."""
+    return [SentOut(*row) for row in db.session.execute(*_sent_out(path, list(amounts)))] if amounts else []
+
+
+@built_once
+def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
     debit, back = another(LedgerAccount, "debit"), another(Posting, "back")
     asked_back = or_(
         exists().where(
@@ -69,7 +75,7 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
         )
         & exists().where(Contract.id == PaymentRequest.contract_id, Contract.ended_at.is_(None)),
     )
-    query = (
+    return (
         select(
             PaymentRequest.id,
             SubjectRow.code,
@@ -81,13 +87,12 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
         .join(debit, and_(debit.id == Posting.debit_id, debit.kind == "paid"))
         .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
         .where(
-            SubjectRow.path.startswith(path, autoescape=True),
+            starts_with(SubjectRow.path, path),
             Posting.amount.in_(amounts),
             ~exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id),
             ~and_(PaymentRequest.kind == "advance", asked_back),
         )
     )
-    return [SentOut(*row) for row in db.session.execute(query)] if amounts else []
 
 
 class RefundOut(NamedTuple):
@@ -181,23 +186,9 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
 
 def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
     """Orders that went out as one sum, of which finance called several not paid: together as much as a receipt."""
-    paid = Posting.act.in_(PAID_OUT)
-    held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
-    query = (
-        select(Place.code, PaymentOrder.number, OrderedPayment, BankMatch, BankLine)
-        .select_from(Place)
-        .join(PaymentOrder, PaymentOrder.place_id == Place.id)
-        .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
-        .join(Posting, and_(held, paid == OrderedPayment.payment_id.is_not(None)))
-        .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
-        .join(BankLine, BankLine.id == BankMatch.line_id)
-        .where(Place.path == path, PaymentOrder.state.in_(("sent", "turned_down")))
-        .where(PaymentOrder.total >= back.amount, OrderedPayment.dropped_at.is_not(None))
-        .where(BankLine.amount <= -back.amount, BankLine.booked_on <= back.booked_on)
-        .order_by(PaymentOrder.number)
-    )
     parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}
-    for place, number, ordered, match, line in db.session.execute(query):
+    asked = _not_paid(path, back.amount, -back.amount, back.booked_on)
+    for place, number, ordered, match, line in db.session.execute(*asked):
         parts.setdefault((rules.order_code(place, number), line), []).append((ordered, match))
     return {
         code: WentOut(line, [m for _, m in those], [one.payment_id for one, _ in those if one.payment_id])
@@ -206,6 +197,25 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
         and Money.sum(one.amount for one, _ in those) == back.amount
         and all(code in one.codes.split() for one in (line, back) if one.codes)
     }
+
+
+@built_once
+def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
+    paid = Posting.act.in_(PAID_OUT)
+    held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
+    return (
+        select(Place.code, PaymentOrder.number, OrderedPayment, BankMatch, BankLine)
+        .select_from(Place)
+        .join(PaymentOrder, PaymentOrder.place_id == Place.id)
+        .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
+        .join(Posting, and_(held, paid == OrderedPayment.payment_id.is_not(None)))
+        .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
+        .join(BankLine, BankLine.id == BankMatch.line_id)
+        .where(Place.path == path, PaymentOrder.state.in_(("sent", "turned_down")))
+        .where(PaymentOrder.total >= came, OrderedPayment.dropped_at.is_not(None))
+        .where(BankLine.amount <= went, BankLine.booked_on <= on)
+        .order_by(PaymentOrder.number)
+    )
 
 
 def called_back() -> ColumnElement[bool]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, func, or_, select, true
+from sqlalchemy import ColumnElement, Executable, func, or_, select, true
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -24,6 +24,7 @@ from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once, starts_with
 
 MOST_NAMED = 2000
 """Lines that one statement names by their keys."""
@@ -113,15 +114,19 @@ def naming(names: Sequence[str]) -> ColumnElement[bool]:
 
 def _firms(path: str) -> frozenset[bytes]:
     """The keyed names and accounts of the firms that worked in a place."""
-    worked = working(SubjectRow.path.startswith(path, autoescape=True))
-    query = (
+    rows = db.session.execute(*_firms_in(path)).all()
+    return frozenset([*(seals.name_index(row[0]) for row in rows), *(row[1] for row in rows if row[1])])
+
+
+@built_once
+def _firms_in(path: str) -> Executable:
+    worked = working(starts_with(SubjectRow.path, path))
+    return (
         select(Contractor.name, PayeeAccount.number_index)
         .join(worked, worked.c.contractor_id == Contractor.id)
         .outerjoin(PayeeAccount, PayeeAccount.contractor_id == Contractor.id)
         .distinct()
     )
-    rows = db.session.execute(query).all()
-    return frozenset([*(seals.name_index(row[0]) for row in rows), *(row[1] for row in rows if row[1])])
 
 
 def undone(line_ids: Sequence[int]) -> set[int]:

@@ -168,10 +168,14 @@ def lines_of(statement_id: int, after: int = 0, limit: int = 31) -> Sequence[Ban
 
 def line(place_id: int, statement_: int, number: int) -> BankRow:
     """One line; refused (404) when there is none."""
-    query = _lines().where(
+    return BankRow(*found(db.session.execute(*_line(place_id, statement_, number)).first(), NO_SUCH))
+
+
+@built_once
+def _line(place_id: int, statement_: int, number: int) -> Executable:
+    return _lines().where(
         BankStatement.place_id == place_id, BankStatement.number == statement_, BankLine.number == number
     )
-    return BankRow(*found(db.session.execute(query).first(), NO_SUCH))
 
 
 def compared(row: BankLine) -> Shown:

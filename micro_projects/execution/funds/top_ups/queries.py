@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from sqlalchemy import Executable, func, null, select, union_all
+from sqlalchemy import Executable, Select, func, null, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -30,8 +30,12 @@ def one(cycle_id: int, number: int) -> TopUp:
 
 def posted(cycle_id: int) -> Sequence[TopUp]:
     """Those that came in and stand, as they came."""
-    query = select(TopUp).where(TopUp.cycle_id == cycle_id, STANDS)
-    return db.session.scalars(query.order_by(TopUp.state_since)).all()
+    return db.session.scalars(*_posted(cycle_id)).all()
+
+
+@built_once
+def _posted(cycle_id: int) -> Select[TopUp]:
+    return select(TopUp).where(TopUp.cycle_id == cycle_id, STANDS).order_by(TopUp.state_since)
 
 
 def is_known(cycle_id: int, document: str) -> bool:

@@ -163,13 +163,18 @@ def hold_of(finding_id: int) -> PaymentHold | None:
 
 def holds(project_id: int) -> Sequence[Finding]:
     """The findings that hold a project's payments now."""
-    query = (
+    return db.session.scalars(*_holds(project_id)).all()
+
+
+@built_once
+def _holds(project_id: int) -> Select[Finding]:
+    return (
         select(Finding)
         .options(undefer(Finding.told))
         .join(PaymentHold, PaymentHold.finding_id == Finding.id)
         .where(PaymentHold.project_id == project_id, PaymentHold.lifted_at.is_(None))
+        .order_by(Finding.id)
     )
-    return db.session.scalars(query.order_by(Finding.id)).all()
 
 
 def holds_of(person_id: int, project_id: int) -> int:

@@ -113,7 +113,12 @@ class Told(NamedTuple):
 
 def told(project_id: int) -> Sequence[Told]:
     """Everybody who was asked for a report on a project, with it: one statement."""
-    query = (
+    return [Told(*row) for row in db.session.execute(*_told(project_id))]
+
+
+@built_once
+def _told(project_id: int) -> Executable:
+    return (
         select(Person.public_name, Supervisor.asked_at, SupervisorReport)
         .select_from(Supervisor)
         .join(Person, Person.id == Supervisor.person_id)
@@ -124,4 +129,3 @@ def told(project_id: int) -> Sequence[Told]:
         )
         .order_by(Supervisor.rank)
     )
-    return [Told(*row) for row in db.session.execute(query)]
