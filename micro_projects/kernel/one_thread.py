@@ -36,8 +36,8 @@ def parsing() -> Iterator[None]:
     Another gets its turn there only while garbage is looked for.
     """
     with _parsing:
-        looking = gc.isenabled()
-        gc.disable()
+        if looking := gc.isenabled():  # else it is an act's to turn on again, perhaps this very moment
+            gc.disable()
         try:
             yield
         finally:
