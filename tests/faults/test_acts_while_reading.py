@@ -11,7 +11,12 @@ from makers.council import Council, Waiting
 from makers.projects import Works
 from micro_projects import doctor
 from micro_projects.disclosure.signing import checks as signing_checks
+from micro_projects.disclosure.signing import keys as log_keys
+from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import signer
 from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.kernel.tlog import note
+from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from support.ballot import stamp
 from support.founded import PASSWORD
 from support.meanwhile import meanwhile
@@ -67,3 +72,32 @@ def test_doctor_takes_a_head_that_is_signed_while_it_looks_for_no_fault(works: W
 
     with meanwhile(sign, at="log_checkpoint.note"):
         assert list(signing_checks.signer()) == []
+
+
+@pytest.mark.each_database
+def test_doctor_does_not_wait_for_a_signer_that_stands_between_remembering_and_storing(works: Works) -> None:
+    sign_due(works.app)
+    works.born()
+    with meanwhile(lambda: list(signing_checks.signer()), at="INSERT INTO log_checkpoint") as looked:
+        assert sign_due(works.app)
+    assert looked[0].result() == []
+
+
+@pytest.mark.parametrize("memory", ["old", "damaged", "of more than is here"])
+def test_doctor_names_a_memory_that_is_not_the_logs_and_leaves_the_keys_as_they_are(
+    works: Works, memory: str
+) -> None:
+    folder = works.app.extensions["settings"].keys
+    sign_due(works.app)
+    [code] = log_keys.remembered(folder)
+    old = log_keys.kept(folder, code)
+    works.born()
+    sign_due(works.app)
+    last = signer.memory(log_queries.head(), folder)
+    more = Checkpoint(last.origin, last.size + 1, last.root).text()
+    kept = {"old": old, "damaged": "?"}.get(memory) or note.sign(more, log_keys.signers(folder, code))
+    log_keys.keep(folder, code, kept)
+    (folder / "log.lock").unlink()  # as in a copy; one made under sudo would keep the signer out
+    before = sorted(folder.iterdir())
+    assert ["does not remember" in one.what for one in signing_checks.signer()] == [True]
+    assert sorted(folder.iterdir()) == before

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from contextlib import suppress
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -15,12 +14,12 @@ from sqlalchemy import func, select
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
+from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature
 from micro_projects.extensions import db, read_one_moment
 from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.tlog import cosignature, merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.turns import SIGNER, turn
 from micro_projects.web.acting import now
 
 SIGNED = "10 signed"
@@ -124,13 +123,17 @@ def _is_remembered(head: log_queries.Head, folder: Path) -> bool:
 
 
 def _was_being_signed(head: log_queries.Head, folder: Path) -> bool:
-    """Whether a later head is stored and remembered, between two passes of the signer: it goes on while we look."""
-    if log_keys.kept(folder, head.code) is not None:
-        with suppress(OSError), log_keys.alone(folder), turn(db.engine, SIGNER):
-            read_one_moment()
-            later = log_queries.head() or head
-            return later.signed > head.signed and _is_remembered(later, folder)
-    return False
+    """Whether a later head of this tree is remembered, and is stored or being stored: the signer goes on meanwhile.
+
+    Asked in the order in which it works, so that nobody waits for it: it may stand still.
+    """
+    last = signing.memory(head, folder)
+    if last is None or last.size <= head.signed:
+        return False
+    at_work = log_keys.is_taken(folder)
+    read_one_moment()
+    later = log_queries.head() or head
+    return (at_work or later.signed >= last.size) and signing.lost(later, last) is None
 
 
 def succession() -> Iterator[Finding]:

@@ -60,6 +60,16 @@ def alone(folder: Path) -> Iterator[None]:
         yield
 
 
+def is_taken(folder: Path) -> bool:
+    """Whether somebody is `alone` here now. It makes no lock: another account's would keep the signer out."""
+    try:
+        with (folder / _LOCK).open("rb") as turn:
+            fcntl.flock(turn, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False
+
+
 def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
     """A new private key of log `code`, on disk for good; one left by an act that was rolled back is used."""
     left = read(folder, code, number)
