@@ -26,6 +26,7 @@ from sqlalchemy.sql import visitors
 from micro_projects import packages
 from micro_projects.community.journal import waiting
 from micro_projects.community.journal.models import DueWork
+from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.periods import uptime_actions, uptime_watch
 from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import Overtaken, db
@@ -284,13 +285,14 @@ def _there(job: Job) -> Exists:
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
 
-def _turn(there: Exists) -> tuple[bool, int]:
-    """Those with inner questions first, the shortest before the others.
+def _turn(there: Exists) -> tuple[bool, bool, int]:
+    """Those with inner questions first: those that go through all open cycles, and the shortest, before the others.
 
     SQLite opens an inner question's tables for each row, and then goes through all open ones.
     """
-    questions = len({one for one in visitors.iterate(there) if isinstance(one, Select)})
-    return questions <= 1, questions
+    parts = set(visitors.iterate(there))
+    questions = sum(isinstance(one, Select) for one in parts)
+    return questions <= 1, Cycle.__table__.c.state not in parts, questions
 
 
 def _do(job: Job, due: Due) -> bool:

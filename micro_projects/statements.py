@@ -18,6 +18,7 @@ from sqlalchemy import (
     Executable,
     SelectBase,
     Table,
+    and_,
     bindparam,
     false,
     func,
@@ -222,6 +223,14 @@ def fixed(value: int | str) -> ColumnElement[Any]:
     Bound, and compared as in the condition of an `index_where`, it has SQLite plan the whole statement at every use.
     """
     return literal_column(str(value) if isinstance(value, int) else "'" + value.replace("'", "''") + "'")
+
+
+def few_after(column: Any, since: Any) -> ColumnElement[bool]:
+    """`column > since`, where the years before are many.
+
+    Of a bound that it cannot see PostgreSQL expects a third of all rows, and reads them all; of a range, one in 200.
+    """
+    return and_(column > since, column < fixed("9999-01-01"))
 
 
 def starts_with(column: Any, value: Any) -> ColumnElement[bool]:

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement
 
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import actions, queries, telling
-from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.due import Due, Job
@@ -23,8 +23,12 @@ def finished(now: datetime) -> Iterator[Due]:
 
 
 def _waits() -> list[ColumnElement[bool]]:
-    """Projects and money first: they hold a cycle for most of its year, and say so soonest."""
-    return calls.emit("cycle_waits", "cycle", Cycle.id)[::-1]
+    """Projects and money first: they hold a cycle for most of its year, and say so soonest.
+
+    All but the first are asked by the phase, so only where that is over.
+    """
+    first = calls.emit("cycle_waits", "cycle", Cycle.id)[-1:]
+    return first + calls.emit("cycle_waits", "cycle", Phase.cycle_id)[-2::-1]
 
 
 def wind_up(due: Due, now: datetime) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from sqlalchemy import Exists, Select, Text, cast, exists, select
+from sqlalchemy import Exists, Select, Text, case, cast, exists, false, select
 
 from micro_projects.community.delivery import actions as delivery
 from micro_projects.community.delivery.models import Announcement
@@ -29,21 +29,18 @@ SENTENCES = {
 SOON = timedelta(days=3)
 
 
-def _windows(now: Moment) -> Select[Phase]:
-    return (
-        select(Phase)
-        .join(Cycle, Cycle.id == Phase.cycle_id)
-        .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now, Phase.ends_at > now)
-        .where(calls("pack_passed", "cycle"))
-    )
-
-
 def _untold(now: Moment) -> Select[Phase]:
     def told(occasion: str) -> Exists:
         return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
 
     ends_soon = (Phase.ends_at <= now + SOON) & ~told("proposing-ends")
-    return _windows(now).where(~told("proposing-began") | ends_soon)
+    untold = ~told("proposing-began") | ends_soon
+    return (
+        select(Phase)
+        .join(Cycle, Cycle.id == Phase.cycle_id)
+        .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now, Phase.ends_at > now)
+        .where(case((untold, calls("pack_passed", "cycle")), else_=false()))  # the notices are read last
+    )
 
 
 def proposing(now: datetime) -> Iterator[Due]:

@@ -63,11 +63,13 @@ def short_of_seconds(now: datetime) -> list[tuple[Cycle, datetime]]:
 
 def select_short_of_seconds(now: Moment) -> Select[Cycle, datetime | None]:
     """The statement for it."""
-    return (
-        select(Cycle, Phase.ends_at)
-        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(Phase.ends_at <= now, Phase.cycle_id.in_(_cycles_with("submitted")))
-    )
+    query = select_closed_windows(now).join(Cycle, Cycle.id == Phase.cycle_id)
+    return query.with_only_columns(Cycle, Phase.ends_at)
+
+
+def select_closed_windows(now: Moment) -> Select[Phase]:
+    """Their windows alone."""
+    return _phases_with("proposing", "submitted").where(Phase.ends_at <= now)
 
 
 def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
@@ -83,9 +85,10 @@ def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnEl
     return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), SOME)
 
 
-def _cycles_with(state: str) -> Select[int]:
-    """Cycles that have submitted proposals in a state: `_some` would be asked of each cycle that there ever was."""
-    return select(ProposalCount.cycle_id).where(ProposalCount.in_state == state, SOME)
+def _phases_with(name: str, state: str) -> Select[Phase]:
+    """A phase of the cycles with submitted proposals in a state: `_some` would be asked of all that there ever were."""
+    query = select(Phase).join(ProposalCount, ProposalCount.cycle_id == Phase.cycle_id)
+    return query.where(Phase.name == name, ProposalCount.in_state == state, SOME)
 
 
 def in_state(state: str) -> list[Waiting]:
@@ -284,8 +287,7 @@ def owing() -> list[Rerun]:
 
 def select_not_begun(now: Moment) -> Select[Phase]:
     """Phases of deliberating that have come while proposals of their cycle are still only screened in."""
-    come = select(Phase).where(Phase.name == "deliberating", Phase.starts_at <= now)
-    return come.where(Phase.cycle_id.in_(_cycles_with("screened_in")))
+    return _phases_with("deliberating", "screened_in").where(Phase.starts_at <= now)
 
 
 def may_begin(now: datetime) -> list[tuple[int, datetime]]:

@@ -191,7 +191,7 @@ JOBS = (
         "proposal.fail_seconding",
         not_seconded,
         fail_seconding,
-        among=any_of(due_queries.select_short_of_seconds(NOW)),
+        among=any_of(due_queries.select_closed_windows(NOW)),
     ),
     Job("proposal.screening_overdue", screening_late, note_screening, among=Proposal.state == "seconded"),
     Job("proposal.d1", d1_ready, post_d1, among=any_of(due_queries.select_without_d1(NOW))),

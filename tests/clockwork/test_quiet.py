@@ -51,6 +51,13 @@ def test_what_is_asked_for_each_row_is_asked_while_few_tables_are_open(inside: F
     assert sum(step.startswith(("SCAN", "SEARCH")) for step in steps[last:]) > 80
 
 
+def test_open_cycles_are_gone_through_before_anything_else(inside: Flask) -> None:
+    told, _question, _names = clockwork._among("sqlite")
+    of_cycles = ["cycle.state = " in str(clockwork._there(job)) for job in told]
+    assert of_cycles[0]
+    assert of_cycles == sorted(of_cycles, reverse=True)
+
+
 def test_announcements_that_were_told_are_passed_by(inside: Flask) -> None:
     read = [step for *_ids, step in plan() if step.split()[:2] == ["SCAN", "announcement"]]
     assert read == ["SCAN announcement USING INDEX ix_announcement_open"]
@@ -58,7 +65,7 @@ def test_announcements_that_were_told_are_passed_by(inside: Flask) -> None:
 
 def test_the_subjects_of_notices_without_a_period_are_passed_by(inside: Flask) -> None:
     unreleased = {step.partition(" USING ")[2] for *_ids, step in plan() if "released_at=?" in step}
-    assert unreleased == {"INDEX ix_notice_subject_waiting (released_at=? AND gated=?)"}
+    assert unreleased == {"INDEX ix_notice_subject_waiting (released_at=? AND gated>? AND gated<?)"}
 
 
 def test_what_past_years_are_done_with_is_passed_by(inside: Flask) -> None:

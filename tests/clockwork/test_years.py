@@ -124,6 +124,90 @@ def test_of_a_cycle_with_a_project_under_way_nothing_else_is_read(inside: Flask)
     assert 0 < steps_for_each("cycle.end", under_way) < 30
 
 
+def cycle_with(phase: dict[str, object], **more: dict[str, object]) -> dict[str, dict[str, object]]:
+    return {"cycle": {"state": "open"}, "phase": phase, **more}
+
+
+FAR = "2090-01-01 00:00:00.000000"
+D1 = {"kind": "D1", "cycle_id": OWN, "number": 2}
+WAITING = {
+    "for ideas": (105, cycle_with({"name": "proposing", "starts_at": FAR, "ends_at": FAR})),
+    "for seconds": (
+        115,
+        cycle_with(
+            {"name": "proposing", "starts_at": FAR, "ends_at": FAR},
+            proposal_count={"in_state": "submitted", "proposals": 1},
+        ),
+    ),
+    "for deliberation": (
+        105,
+        cycle_with(
+            {"name": "deliberating", "starts_at": FAR},
+            proposal_count={"in_state": "screened_in", "proposals": 1},
+        ),
+    ),
+    "for its projects": (
+        165,
+        cycle_with(
+            {"name": "proposing", "ends_at": PAST},
+            notice=D1,
+            agenda_opinion={},
+            subject={"kind": "project", "cycle_id": OWN},
+            project={"state": "noticed"},
+        ),
+    ),
+    "after its vote": (
+        120,
+        cycle_with({"name": "voting"}, subject={"kind": "round", "cycle_id": OWN}, round=ADOPTED),
+    ),
+}
+"""What an open cycle waits for: the most steps that it may cost every tick, and its rows."""
+
+
+@pytest.mark.parametrize("what", WAITING)
+def test_an_open_cycle_with_nothing_due_costs_every_tick_few_steps(inside: Flask, what: str) -> None:
+    """Each kind of work that looks at all open cycles adds to it, a thousand times in `benchmarks/tick.py`."""
+    most, tables = WAITING[what]
+
+    def of_cycles() -> list[str]:
+        awake = inspect.unwrap(clockwork.awake)()
+        return [job.name for job in awake if job.name.startswith(("cycle.", "proposal.", "round.freeze"))]
+
+    put(range(1, 3), tables)
+    few = steps(of_cycles)
+    put(range(3, 103), tables)
+    assert 0 < (steps(of_cycles) - few) / 100 <= most
+
+
+YEARS = """
+INSERT INTO notice (id, code, owner_code, kind, number, place_id, path, cycle_id, log_id, log_index, posted_at,
+                    ends_at, gate_confirmed_at, gate_unconfirmed_at, provisional, calendar_version)
+SELECT n, n, n, CASE WHEN n <= 100 THEN 'D1' ELSE 'E1' END, 1, 1, '', mod(n, 100), 1, n, at - interval '7 days',
+       gate, gate, gate, false, '1'
+FROM generate_series(1, 4000) AS n, LATERAL (SELECT timestamptz '2010-01-01' + n * interval '1 day') AS a (at),
+     LATERAL (SELECT at WHERE mod(n, 3) > 0 UNION ALL SELECT NULL WHERE mod(n, 3) = 0) AS b (gate);
+INSERT INTO notice_subject SELECT id, id, ends_at, ends_at IS NOT NULL FROM notice;
+INSERT INTO posting_report (notice_id, by_id, at, board)
+SELECT id, 1, posted_at, '' FROM notice WHERE ends_at IS NOT NULL;
+ANALYZE notice, notice_subject, posting_report
+"""
+"""Notices that were let go, and a third without a period, which never are."""
+
+
+@pytest.mark.postgres
+@pytest.mark.parametrize("plans", ["force_generic_plan", "force_custom_plan"])
+def test_postgresql_reads_no_notice_of_past_years(inside: Flask, plans: str) -> None:
+    ask, awake = db.session.connection().exec_driver_sql, inspect.unwrap(clockwork.awake)
+    ask(f"SET LOCAL session_replication_role = replica; SET LOCAL plan_cache_mode = {plans}; {YEARS}")
+    read = "SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_xact_user_tables WHERE starts_with(relname, 'notice')"
+    for _ in range(3):  # from then on the statement is prepared
+        awake()
+    before = ask(read).scalar_one()
+    awake()
+    assert before > 0
+    assert ask(read).scalar_one() - before < 100
+
+
 def test_what_several_kinds_of_work_turn_on_is_read_once(inside: Flask) -> None:
     put(range(1, 3), OVER["rounds"] | OVER["questions"])
     clockwork.tick(inside)

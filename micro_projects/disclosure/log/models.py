@@ -9,6 +9,7 @@ from sqlalchemy import (
     ForeignKeyConstraint,
     Index,
     UniqueConstraint,
+    select,
     true,
 )
 from sqlalchemy.orm import Mapped, mapped_column
@@ -162,8 +163,12 @@ class NoticeSubject(Base):
 
     @classmethod
     def waits(cls) -> ColumnElement[bool]:
-        """That it is not let go yet."""
-        return cls.released_at.is_(None) & (cls.gated == true())
+        """That it is not let go yet.
+
+        Many rows are gated and many never released, but few are both. PostgreSQL would expect a fifth of all years',
+        and read them all; of a range with a bound that it cannot see it expects few.
+        """
+        return cls.released_at.is_(None) & cls.gated.between(select(true()).scalar_subquery(), true())
 
 
 class PostingReport(Base):

@@ -12,6 +12,7 @@ from micro_projects.community.journal.waiting import Moment
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
+from micro_projects.statements import few_after
 
 BEFORE = timedelta(hours=39)
 """Nine in the morning of the day before a last day that ends at 24:00."""
@@ -40,7 +41,7 @@ def unposted(now: datetime) -> Sequence[Notice]:
 def select_unposted(now: Moment) -> Select[Notice]:
     """The statement for it."""
     query = select(Notice).where(
-        Notice.ends_at > now,
+        few_after(Notice.ends_at, now),
         Notice.posted_at > now - LONGEST_HOLIDAY,
         ~exists().where(PostingReport.notice_id == Notice.id),
     )

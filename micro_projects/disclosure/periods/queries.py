@@ -19,7 +19,7 @@ from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import UtcDateTime, db
 from micro_projects.kernel.calls import calls
-from micro_projects.statements import built_once
+from micro_projects.statements import built_once, few_after
 
 
 def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
@@ -90,8 +90,9 @@ def seems_over(notice: Notice, now: datetime) -> bool:
 def select_counted_before() -> Select[Notice]:
     """Waiting notices counted by an earlier edition, whose last gate still lay ahead when the newest came."""
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)
+    came = newest.with_only_columns(CalendarVersion.made_at).scalar_subquery()
     return select(Notice).where(
-        Notice.gate_unconfirmed_at > newest.with_only_columns(CalendarVersion.made_at).scalar_subquery(),
+        few_after(Notice.gate_unconfirmed_at, came),
         Notice.calendar_version != cast(newest.with_only_columns(CalendarVersion.id).scalar_subquery(), Text),
         _owed_days(),
     )

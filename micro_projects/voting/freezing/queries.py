@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, and_, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.journal.waiting import Moment
+from micro_projects.community.journal.waiting import Moment, any_of
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.deliberation.discussion.opinions import queries as opinions
@@ -61,11 +61,11 @@ def select_without_round(before: Moment) -> Select[int, datetime, int]:
         .where(SubjectRow.cycle_id == Phase.cycle_id, SubjectRow.kind == Round.KIND)
         .correlate(Phase)
     )
-    busy = taken.where(Round.state.in_((*RUNNING, "adopted"))).scalar_subquery()
+    busy = any_of(taken.where(Round.state.in_((*RUNNING, "adopted"))))
     return (
         select(Cycle.id, Phase.starts_at, taken.scalar_subquery())
         .join(Phase, and_(Phase.cycle_id == Cycle.id, Phase.name == "voting"))
-        .where(Cycle.state == "open", Phase.starts_at <= before, busy == 0)
+        .where(Cycle.state == "open", Phase.starts_at <= before, ~busy)
         .order_by(Cycle.id)
     )
 
