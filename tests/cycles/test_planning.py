@@ -222,6 +222,14 @@ def test_what_one_person_typed_is_given_back_and_is_not_on_the_next_page(client,
     assert usual in client.get(NEW).text
 
 
+def test_the_usual_rules_are_in_the_language_of_who_asks(client, founded):
+    sign_in(client, "worker1")
+    for lang in ("en", "zh", "en"):
+        page = client.get(NEW, headers={"Accept-Language": lang}).text
+        hint = re.search(r'id="seconders-hint">(.*?)</p>', page)[1]
+        assert ("通常是" in hint) == (lang == "zh")
+
+
 def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
     sign_in(client, "moderator")
     assert "莲花社区现在没有周期" in client.get("/desk").get_data(as_text=True)

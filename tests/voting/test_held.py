@@ -8,10 +8,14 @@ from datetime import timedelta
 import pytest
 from flask import g
 
+from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections.actions import Said, file_objection
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.proposal import deferring, page_queries
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.web.acting import act
 from support.statements import VISITOR, counted
 
@@ -69,6 +73,30 @@ def test_each_one_left_off_tells_its_own_reason_within_the_statements_of_any_pag
         with counted() as asked:
             client.get(address)
         assert len(asked) <= VISITOR
+
+
+@pytest.mark.each_database
+def test_the_reason_goes_by_the_newest_d2_since_the_last_vote_as_it_stood_then(story):
+    def step(name, *those):
+        story.to(story.clock.now() + timedelta(minutes=1))
+        with act() as now:
+            for one in those:
+                journal.move(one, MACHINE, name, by=CLOCK_ACTOR, at=now)
+
+    def reasons():
+        return [deferring.why(page_queries.sheet(one.code)).msgid for one in every]
+
+    story.open_cycle()
+    every = story.advance({"晾衣架": 20_000, "长者饭堂": 60_000, "夜间照明": 45_000}, ("risk",))
+    _lacking, noticed_again, voted_again = every
+    story.wait_for("D2", every)
+    story.disclose("D2", [noticed_again])
+    step("defer", *every)
+    assert reasons() == [deferring.INCOMPLETE, deferring.ON_NOTICE, deferring.INCOMPLETE]
+    step("advance", voted_again)
+    step("defer", voted_again)
+    object_to(story, noticed_again, "D2")  # too late to be why
+    assert reasons() == [deferring.INCOMPLETE, deferring.ON_NOTICE, deferring.ON_NOTICE]
 
 
 def test_one_whose_conditions_were_lacking_says_so(story, client):
