@@ -58,13 +58,9 @@ def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
 
 def short_of_seconds(now: datetime) -> list[tuple[Cycle, datetime]]:
     """Cycles past their window in which proposals still seek seconds; since when."""
-    return [(row[0], _later(row[1])) for row in db.session.execute(select_short_of_seconds(now))]
-
-
-def select_short_of_seconds(now: Moment) -> Select[Cycle, datetime | None]:
-    """The statement for it."""
     query = select_closed_windows(now).join(Cycle, Cycle.id == Phase.cycle_id)
-    return query.with_only_columns(Cycle, Phase.ends_at)
+    rows = db.session.execute(query.with_only_columns(Cycle, Phase.ends_at))
+    return [(row[0], _later(row[1])) for row in rows]
 
 
 def select_closed_windows(now: Moment) -> Select[Phase]:
