@@ -46,12 +46,14 @@ def notice(code: str) -> Any:
     objections = objection_queries.of_notice(posted.notice.id)
     disclosed = page_queries.parts(posted.entry)
     facts = page_queries.facts_of(disclosed)
+    state = showing.state(posted.notice, subjects, bool(reports), at)
     return render_template(
         "disclosure/notice.html",
         **posted._asdict(),
         title=showing.title(posted.notice),
         sentence=showing.sentence(posted.entry),
-        state=showing.state(posted.notice, subjects, bool(reports), at),
+        state=state,
+        owed=posted.was_down and state.word == "waiting" and extension_queries.seems_over(posted.notice, at),
         kind=KINDS[posted.notice.kind],
         said=facts,
         glance=facts_view.overview(facts or {}),

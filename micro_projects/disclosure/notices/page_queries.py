@@ -31,6 +31,7 @@ from micro_projects.disclosure.log.models import (
 )
 from micro_projects.disclosure.log.rules import NO_ENTRY, NO_LOG, NO_LOT, NO_NOTICE_FOUND
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.sheets.models import NoticeSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
@@ -55,6 +56,8 @@ class Posted(NamedTuple):
     """The forms of its sheet that were made, with their sizes: ``a4:78123,a3:79001``."""
     of_cycle: Cycle | None = None
     """Whose rules its deadlines follow."""
+    was_down: bool = False
+    """Whether an outage fell into its period."""
 
     def sheets(self, disclosed: Mapping[str, ContentPart]) -> dict[str, int]:
         """The size in bytes of each form; 0 while a part of what it shows is withheld."""
@@ -78,8 +81,10 @@ def _posted(code: str) -> Executable:
         .correlate(Notice)
         .scalar_subquery()
     )
+    until = or_(Outage.ends_at.is_(None), Outage.ends_at > Notice.posted_at)
+    was_down = select(Outage.id).where(Outage.starts_at < Notice.ends_at, until).correlate(Notice).exists()
     return (
-        select(Notice, LogEntry, Log, Place, made, Cycle)
+        select(Notice, LogEntry, Log, Place, made, Cycle, was_down)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .join(Log, Log.id == Notice.log_id)
         .join(Place, Place.id == Notice.place_id)

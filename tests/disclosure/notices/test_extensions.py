@@ -143,6 +143,8 @@ def test_nobody_is_told_that_a_period_is_over_which_an_outage_is_about_to_length
     assert answers() == ["days_owed"] * 3
     page = Visits(d1.app, d1.clock).sees("resident01", f"/notices/{d1.code}/object")
     assert ("不在公示期内" in page, "还要顺延" in page) == (False, True)
+    page = Visits(d1.app, d1.clock).sees("worker1", f"/notices/{d1.code}")
+    assert ("公示期已满" in page, "请打开意见箱" in page, "公示期还要顺延" in page) == (False, False, True)
     assert answers(box_on="2026-03-01")[1] == "box_date"
     outages.look(served=True)
     d1.tick()
