@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -12,6 +13,9 @@ from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.disclosure.boards import actions as board_actions
+from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of, parts
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -116,9 +120,9 @@ def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: st
     assert late.state == ("deliberating" if outcome == "procedure" else "deferred")
 
 
-@pytest.mark.parametrize("down", [False, True])
+@pytest.mark.parametrize("why", ["runs", "down", "unposted"])
 def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
-    story: Story, down: bool
+    story: Story, why: str
 ) -> None:
     first, late = frozen_without(story)
     story.deliberate([late])
@@ -128,14 +132,18 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
     story.cast_many([[first.code]] * 17)
     story.close()
     d3 = rounds.notice_of(story.adopt().id)
-    if down:
+    if why == "unposted":
+        with act() as now:
+            board_actions.tell(story.actor("worker1"), d3, board_queries.hung(d3.id)[0], "gone", now)
+        story.clock.move_to(d3.ends_at)
+    if why == "down":
         story.to(d3.ends_at - timedelta(hours=1))
         outages.down(story.clock, d3.ends_at + timedelta(hours=1), served=False)
     with act() as now:
         calls.emit("proposing_told", "cycle", later, now + timedelta(days=30), now)
-    if down:
+    if why == "down":
         outages.look(served=True)
-        story.to(story.clock.now())
+    story.to(story.clock.now())
     assert (story.clock.now() < d3.ends_at, late.state) == (True, "advanced")
     story.to(d3.gate_unconfirmed_at)
     assert late.state == "deferred"
@@ -174,3 +182,7 @@ def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Sto
     told = sees("resident01", "/letters")
     assert ("修改后会补充公示" in told, "请修改文本；它仍然顺延" in told) == (False, True)
     assert "去修改文本" in sees("resident01", f"/proposals/{late.code}")
+    words = replace(queries.text_of(queries.version(late.id, late.version)), title="南门夜间照明")
+    with act() as now:
+        text_actions.amend(story.actor("resident01"), late, words, now)
+    assert (late.state, "去修改文本" in sees("resident01", f"/proposals/{late.code}")) == ("deferred", False)

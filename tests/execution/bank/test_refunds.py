@@ -9,6 +9,7 @@ import pytest
 
 from makers.bank import Bank, Entry, csv_of, refused
 from makers.pressing import Pressing
+from makers.visits import Visits
 from micro_projects.community.people.models import PersonKey
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.bank import desk_queries, queries
@@ -94,6 +95,12 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
     (way,) = order_payments.refund_ways(owing.project.id)
     assert way.booked_on == owing.today()
     assert "refund" not in {one.act for one in difference_queries.comparison(cycle).not_in_bank}
+
+    people, at = Visits(owing.app, owing.clock), "/c/FT-LH/bank/statements/1/1"
+    people.sends("finance", f"{at}/undo", reason="对错了")
+    (key,) = [one.key for one in match_actions.open_movements(owing.account) if one.refund_id]
+    people.sends("finance", at, what=key, reason="没有对错")
+    assert people.sees("worker1", "/letters").count("银行已经退给") == 1
 
 
 def test_doctor_finds_nothing_in_a_mistyped_account_that_the_worker_entered_anew(owing: Bank) -> None:

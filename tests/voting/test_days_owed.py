@@ -1,0 +1,60 @@
+"""Between a vote's old closing minute and the clock's next step, no channel says that it is over unless it is."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from voting.without_account.test_booths import cast, check_in, open_booth, typed
+from voting.without_account.test_letters import SignIn, print_one
+
+from makers import outages
+from micro_projects.kernel.refusal import Refused
+from micro_projects.voting.rounds import keys, queries
+from support import papers
+from support.client import Client
+from support.voting import Story
+
+HOUR, OWED = timedelta(hours=1), "耽误的时间还要补上"
+
+
+def test_no_channel_takes_a_ballot_or_calls_the_vote_closed(
+    client: Client, voting: Story, sign_in: SignIn
+) -> None:
+    closes, choice = voting.round.closes_at, voting.codes[0]
+    sign_in("worker1")
+    letter = print_one(client, voting, "resident03")
+    papers.handed_in(voting, [])
+    voting.to(closes - 4 * HOUR)
+    shift, tablet = open_booth(voting), voting.app.test_client()
+    outages.down(voting.clock, closes - timedelta(minutes=1))
+    assert typed(tablet, shift, check_in(voting, shift).code)[0] == 303
+    voting.clock.move_to(closes)
+    sign_in("resident02")
+    web = client.post(f"/rounds/{voting.round.code}/ballot", data={"choices": [choice]})
+    by_letter = client.post("/vote", data={"code": letter})
+    answers = [(one.status_code, one.text) for one in (web, by_letter)] + [cast(tablet, shift, choice)]
+    assert [(status, OWED in page, "已经截止" in page) for status, page in answers] == [
+        (409, True, False)
+    ] * 3
+    with pytest.raises(Refused, match="days_owed"):
+        papers.hand_in(voting, "resident04", 1)
+    assert sum(queries.turnout(voting.round.id).values()) == 0
+    voting.to(closes)
+    papers.hand_in(voting, "resident04", 1)
+    assert client.post("/vote", data={"code": letter}).status_code == 303
+
+
+@pytest.mark.parametrize("why", ["brief", "made_up", "extended", "key_lost"])
+def test_a_vote_that_gets_no_days_is_closed(voting: Story, why: str) -> None:
+    if why == "extended":
+        assert voting.close().extended_from is not None
+    voting.to(voting.round.closes_at - (timedelta(minutes=10) if why == "brief" else 4 * HOUR))
+    outages.down(voting.clock, voting.round.closes_at + HOUR)
+    if why == "made_up":
+        voting.to(voting.clock.now())
+        voting.clock.move_to(voting.round.closes_at)
+    if why == "key_lost":
+        keys.destroy(voting.round.code)
+    with pytest.raises(Refused, match="round_closed"):
+        voting.cast("resident01", voting.codes[0])
