@@ -22,7 +22,7 @@ READMITTED = N_("提案《%(title)s》的申诉成立，恢复为通过初审，
 NOT_READMITTED = N_("提案《%(title)s》的申诉没有成立，初审结果维持。")
 BEGUN = N_("提案《%(title)s》开始商议，请留意居民的提问，尽快答复。")
 AMEND = N_("对提案《%(title)s》的异议成立，请修改文本；修改后会补充公示。")
-AMEND_FOR_VOTE = N_("对提案《%(title)s》的异议成立，请修改文本；修改后重新征求意见，再由议事会表决。")
+AMEND_FOR_VOTE = N_("对提案《%(title)s》的异议成立，请修改文本；修改后重新征求意见，才能再由议事会表决。")
 AMEND_DEFERRED = N_("对提案《%(title)s》的异议成立，请修改文本；它仍然顺延，不因修改而重新表决。")
 APPEALED = N_(
     "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"

@@ -198,7 +198,7 @@ HELD = {
 FREE = frozenset({"draft", "submitted", "seconded", "not_seconded", "on_ballot"})
 """States in which no notice about it runs: nothing can hold it."""
 OWED = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后补充公示，在那之前不往下走。")
-OWED_FOR_VOTE = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后重新征求意见，再由议事会表决。")
+OWED_FOR_VOTE = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后重新征求意见，才能再由议事会表决。")
 
 UNSENT = N_("这份草稿没有在%(ends)s以前提交，不再往下办。文字都在下面，只有提案人和社区工作者看得到。")
 SCREENING_LATE = N_("附议已够，等待街道初审。应在%(until)s前办结，已经逾期。")
