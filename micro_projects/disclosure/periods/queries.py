@@ -69,17 +69,23 @@ def _counts(notice: Notice, outage: Outage) -> bool:
 
 def unsettled(notice: Notice, now: datetime) -> bool:
     """Whether an outage still has to make it longer first: one accounted for at the next tick, or one that lasts."""
-    lasting = db.session.scalar(select(Outage).where(Outage.ends_at.is_(None)))
+    lasting = db.session.scalar(*_lasting())
     assert notice.ends_at is not None
     if lasting and rules.counts(lasting.starts_at, now, notice.posted_at, notice.ends_at):
         return True
     return bool(owed(notice.id))
 
 
+@built_once
+def _lasting() -> Select[Outage]:
+    return select(Outage).where(Outage.ends_at.is_(None))
+
+
 def gains_days(notice: Notice, now: datetime) -> bool:
     """Whether it is unsettled, and one of those that an outage makes longer."""
-    owed_days = select(Notice.id).where(Notice.id == notice.id, _owed_days())
-    return bool(notice.ends_at and unsettled(notice, now) and db.session.scalar(owed_days))
+    if not (notice.ends_at and unsettled(notice, now)):
+        return False
+    return bool(db.session.scalar(select(Notice.id).where(Notice.id == notice.id, _owed_days())))
 
 
 def seems_over(notice: Notice, now: datetime) -> bool:
