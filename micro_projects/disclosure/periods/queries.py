@@ -17,6 +17,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingR
 from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Outage
+from micro_projects.disclosure.periods.uptime_queries import current_outage
 from micro_projects.extensions import UtcDateTime, db
 from micro_projects.kernel.calls import calls
 from micro_projects.statements import built_once, few_after
@@ -69,16 +70,11 @@ def _counts(notice: Notice, outage: Outage) -> bool:
 
 def unsettled(notice: Notice, now: datetime) -> bool:
     """Whether an outage still has to make it longer first: one accounted for at the next tick, or one that lasts."""
-    lasting = db.session.scalar(*_lasting())
+    lasting = current_outage()
     assert notice.ends_at is not None
     if lasting and rules.counts(lasting.starts_at, now, notice.posted_at, notice.ends_at):
         return True
     return bool(owed(notice.id))
-
-
-@built_once
-def _lasting() -> Select[Outage]:
-    return select(Outage).where(Outage.ends_at.is_(None))
 
 
 def gains_days(notice: Notice, now: datetime) -> bool:

@@ -6,13 +6,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Heartbeat, Outage
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 MOST_OUTAGES, MOST_EXTENSIONS = 100, 50
 """The newest, which the page lists."""
@@ -25,7 +26,13 @@ def heartbeat(part: str) -> Heartbeat | None:
 
 def current_outage() -> Outage | None:
     """The outage that lasts."""
-    return db.session.scalar(select(Outage).where(Outage.ends_at.is_(None)))
+    lasting: Outage | None = db.session.scalar(*_current_outage())
+    return lasting
+
+
+@built_once
+def _current_outage() -> Select[Outage]:
+    return select(Outage).where(Outage.ends_at.is_(None))
 
 
 def district() -> Place:
