@@ -2,21 +2,30 @@
 
 from __future__ import annotations
 
+import io
 import re
 from typing import Any
 
 import pytest
 
 from makers.council import Council, Waiting
+from makers.pictures import picture
 from makers.projects import Works
 from micro_projects import doctor
+from micro_projects.community.files import actions as files
+from micro_projects.community.files import checks as file_checks
+from micro_projects.community.files import queries as file_queries
+from micro_projects.community.files import storage
+from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.signing import checks as signing_checks
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer
 from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import read_one_moment
 from micro_projects.kernel.tlog import note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
+from micro_projects.web.acting import act
 from support.ballot import stamp
 from support.founded import PASSWORD
 from support.meanwhile import meanwhile
@@ -101,3 +110,37 @@ def test_doctor_names_a_memory_that_is_not_the_logs_and_leaves_the_keys_as_they_
     before = sorted(folder.iterdir())
     assert ["does not remember" in one.what for one in signing_checks.signer()] == [True]
     assert sorted(folder.iterdir()) == before
+
+
+def two_photos(founded: Founded) -> list[str]:
+    place = founded.place()
+    for _ in range(2):
+        ready = files.prepare(io.BytesIO(picture()))
+        with act() as now:
+            files.keep(founded.actor("officer", now), ready, None, place.id, place.path, "公告栏", now)
+    read_one_moment()
+    return [one.token for one in file_queries.named()]
+
+
+def destroy(token: str) -> None:
+    with act():
+        files.seal(row := file_queries.file(token))
+    with act():
+        files.destroy(row)
+
+
+@pytest.mark.each_database
+def test_doctor_names_a_lost_file_but_none_that_is_destroyed_while_it_looks(inside, founded) -> None:
+    lost, destroyed = two_photos(founded)
+    storage.discard(lost)
+    with meanwhile(lambda: destroy(destroyed), at="file.token"):
+        assert [lost in str(one) for one in file_checks.stored()] == [True]
+
+
+def test_nor_one_that_is_destroyed_while_it_reads_the_others(inside, founded) -> None:
+    damaged, destroyed = two_photos(founded)
+    storage.store().sendable(damaged, "960").unlink()
+    reading = file_checks.whole()
+    assert damaged in str(next(reading))
+    destroy(destroyed)
+    assert list(reading) == []

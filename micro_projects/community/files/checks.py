@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Iterator
 
 from micro_projects.community.files import queries, rules, storage
-from micro_projects.extensions import db
+from micro_projects.extensions import db, read_one_moment
 from micro_projects.kernel.finding import Finding
 
 
@@ -15,8 +15,18 @@ def stored() -> Iterator[Finding]:
     if fault := storage.store().fault():
         yield Finding("files", fault)
         return
-    for token in sorted(queries.lost()):
+    for token in sorted(_not_destroyed(queries.lost())):
         yield Finding("files", f"the database names the file {token}, which is not stored")
+
+
+def _not_destroyed(tokens: set[str]) -> set[str]:
+    """Asked anew after the storage was: a destruction is written before the bytes go, and may come while we look."""
+    if not tokens:
+        return tokens
+    read_one_moment()
+    left = tokens - queries.destroyed()
+    db.session.rollback()
+    return left
 
 
 def whole() -> Iterator[Finding]:
@@ -31,12 +41,13 @@ def whole() -> Iterator[Finding]:
         try:
             there = store.parts(token)
             for name in map(str, rules.WIDTHS) if part.isdecimal() else [part]:
-                if name not in there:
+                if name not in there and _not_destroyed({token}):
                     yield Finding("files", f"the file {token}/{name} is missing; a back-up may have it")
             if part in there and hashlib.sha256(store.read(token, part)).digest() != sha256:
                 yield Finding("files", f"the file {token}/{part} is damaged; a back-up may have it whole")
         except OSError as error:
-            yield Finding("files", f"the file {token}/{part} cannot be read: {error.strerror}")
+            if _not_destroyed({token}):
+                yield Finding("files", f"the file {token}/{part} cannot be read: {error.strerror}")
             if fault := store.fault():
                 yield Finding("files", f"the other files were not read: {fault}")
                 return
