@@ -81,7 +81,8 @@ def test_but_waits_for_what_its_council_may_still_vote_on(story: Story) -> None:
     assert promised == [False, True]
 
 
-def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: Story) -> None:
+@pytest.mark.parametrize("outcome", ["procedure", "substance"])
+def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: Story, outcome: str) -> None:
     proposal, visits = story.advanced(), Objecting(story)
     later = opened(story.founded, story.now, year=2027)
     story.pass_days(5)
@@ -91,8 +92,10 @@ def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: 
         take(proposal, "defer", by=CLOCK_ACTOR, at=now)
     with act() as now:
         proposal_actions.carry(story.as_("resident01"), proposal, later, now)
-    visits.decides(objection, "procedure")
+    visits.decides(objection, outcome)
     assert proposal.state == "deferred"
+    told = visits.sees("resident01", "/letters")
+    assert ("请修改文本" in told, "不用再修改" in told) == (False, outcome == "substance")
 
 
 def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:

@@ -272,6 +272,10 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
     rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
     bulk.put(Rerun, "proposal_id notice_id kind version at", rows)
     asked = _in(owing, *rules.MAY_OWE)
+    for one in _in(asked, "deferred"):
+        if later := queries.carried_to(one.id):
+            letters.send([one.author_id], letters.UPHELD_CARRIED, one, now, code=later.code)
+            asked.remove(one)
     staying = _staying(asked)
     _tell_authors(staying, letters.AMEND_DEFERRED, now)
     follows = letters.AMEND if notice.kind == "D1" else letters.AMEND_FOR_VOTE
