@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.disclosure.objections.rules import OUTCOMES
 from micro_projects.execution.ending import disclosures as ending_disclosures
 from micro_projects.execution.firms.rules import GROUNDS
-from micro_projects.execution.payments.rules import CAUSES
+from micro_projects.execution.payments.rules import SENT_BACK
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
@@ -207,7 +207,7 @@ KINDS = (
 CODES = ending_disclosures.CODES | {
     "holder": HOLDERS,
     "method": {"single": N_("一家报价"), "several": N_("多家报价")},
-    "money.cause": CAUSES,
+    "money.cause": SENT_BACK,
     "money.kind": PAYMENT_KINDS,
     "notice.state": MILESTONE_STATES,
     "notice.what": WAITS | NAMELESS,

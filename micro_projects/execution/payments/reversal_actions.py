@@ -57,6 +57,7 @@ REVERSED_MENDING = REVERSED | {
         "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给代修的单位。"
     )
 }
+REVERSED_KEPT = N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)s对方已退回，已冲回，钱回到质保金。")
 REVERSED_UNEARNED = N_(
     "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回；合同已经提前结束，其中没有挣得的%(unearned)s不再付。"
 )
@@ -170,6 +171,8 @@ def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Mone
         "amount": sent,
         "number": request.number,
     }
+    if request.kind in KEPT and cause == "mistake":
+        return say(REVERSED_KEPT, **known)
     if request.withheld:
         return say(REVERSED_NET[cause], **known, withheld=request.withheld)
     if spare and cause == "bank":

@@ -6,11 +6,12 @@ from typing import Any
 
 from flask import url_for
 from flask_babel import gettext as _
+from wtforms import SelectChoice
 
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
-from micro_projects.execution.payments.rules import CAUSES
+from micro_projects.execution.payments.rules import causes
 from micro_projects.execution.project import queries, refusals
 from micro_projects.execution.project.answering import answer, as_shown
 from micro_projects.execution.project.forms import Confirm, Reason, Reverse
@@ -26,6 +27,8 @@ def reverse(code: str, number: int) -> Any:
     project, form = queries.project(code), Reverse()
     one = queries.payment(project.id, number)
     require(one.state == "released", refusals.NOT_RELEASED)
+    by_payee = causes(one.kind)["mistake"]
+    form.cause.choices = [Reverse.BY_BANK, SelectChoice("mistake", _(by_payee))]
     return answer(
         project,
         "project.propose_reversal",
@@ -60,7 +63,7 @@ def confirm_reversal(code: str, number: int) -> Any:
         template="execution/payments/reversal.html",
         payment=one,
         reversal=reversal,
-        causes=CAUSES,
+        causes=causes(one.kind),
         back=url_for("projects.payment", code=code, number=number),
     )
 

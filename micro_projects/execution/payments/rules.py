@@ -12,6 +12,7 @@ from datetime import date, timedelta
 from typing import Any
 from unicodedata import normalize
 
+from micro_projects.execution.project.machine import KEPT
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
@@ -20,6 +21,8 @@ CAUSES = {
     "mistake": N_("付错了，对方已经退回"),
 }
 """Why a payment is reversed."""
+SENT_BACK = CAUSES | {"mistake": N_("对方已经退回")}
+"""What is true of every kind: one out of the retention also comes back so that an earlier one can be reversed."""
 AFTER_SETTLEMENT = ("settled", "evaluating", "closed", "closed_with_reservations", "terminated")
 """States in which a project's money was given back already: what comes back then is owed, or goes to the pool."""
 
@@ -148,3 +151,8 @@ def no_defect(open_: int) -> Condition:
             False, N_("还有%(open)d件发现事项或质保期内的问题没有办完。"), {"open": open_}, "contractor"
         )
     return Condition(True, N_("没有没办完的发现事项和质保问题。"))
+
+
+def causes(kind: str) -> dict[str, str]:
+    """The words for why a payment of this kind is reversed."""
+    return SENT_BACK if kind in KEPT else CAUSES

@@ -85,7 +85,7 @@ def payment(code: str, number: int) -> Any:
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,
         parts=calls.emit("payment_parts", "payment", whole.project, line.request, by),
-        causes=payment_rules.CAUSES,
+        causes=payment_rules.causes(line.request.kind),
     )
 
 

@@ -269,11 +269,13 @@ class Vary(Form):
 class Reverse(Form):
     """A payment that came back: why."""
 
+    BY_BANK = SelectChoice("bank", _l("银行退回，钱还是要付给承接单位"))
+
     cause = RadioField(
         _l("钱为什么回来"),
         [chosen()],
         choices=[
-            SelectChoice("bank", _l("银行退回，钱还是要付给承接单位")),
+            BY_BANK,
             SelectChoice("mistake", _l("付错了，对方已经退回")),
         ],
     )

@@ -12,6 +12,7 @@ from execution.bank.test_xml_statement import camt, entry
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
 from makers.visits import Visits
+from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
@@ -63,7 +64,13 @@ def test_if_it_was_confirmed_the_retention_comes_back_first_and_both_are_paid_an
     said = back_after_the_retention(bank, is_confirmed=True)
     assert ("转回账户" in said, "银行没有付" in said) == (True, False)
     bring(bank, (300, f"退回 {bank.code}-P4"))
+    pages = ProjectPages(bank)
+    assert ["付错了" in pages.read("finance", f"/payments/{n}/reverse") for n in (3, 4)] == [True, False]
     reverses(bank, 4, "mistake")
+    [told] = [one for one in entries_of(bank.project.ref) if one.kind == "money.reverse"]
+    logged = Visits(bank.app, bank.clock).sees("", f"/disclosures/QH/{told.index}")
+    assert "钱回到质保金" in logged
+    assert "付错了" not in logged + pages.read("finance", "/payments/4")
     reverses(bank, 3, "bank")
     bank.paid("milestone", 7_000, 2).paid("retention", 300)
     codes = [f"{bank.code}-P{n}" for n in (5, 6)]
