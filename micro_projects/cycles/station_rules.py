@@ -26,6 +26,7 @@ WORDS = {
     "screening": N_("提案征集已经结束，正在核对附议、做初审；每件提案的去向和理由都会公示。"),
     "shown": N_("每件提案的去向和理由正在公示，有不同意见可以提异议。"),
     "letter_box": N_("公示期已满，正在核对意见箱；核对完进入下一步。"),
+    "notice_owed": N_("系统曾经打不开，公示期还要顺延；顺延以后还可以提异议。"),
     "held": N_("有异议还没有答复，答复以前不会进入下一步。"),
     "deliberating": N_("居民、街道专员和议事会正在商量：这件事该不该办、怎么办、要花多少钱。"),
     "agreed": N_("拟交付投票的提案、价格和表决情况正在公示，有不同意见可以提异议。"),
@@ -35,6 +36,7 @@ WORDS = {
     "unkept": N_("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。"),
     "voting": N_("居民正在投票决定先办哪几件。"),
     "resolving": N_("先办哪几件，正在由居民议事会逐项表决；表决结果会公示。"),
+    "vote_owed": N_("系统曾经打不开，投票时间还要顺延；顺延以后还可以投票。"),
     "counting": N_("投票已经截止，正在计票，等议事会确认。"),
     "decided": N_("投票结果正在公示，有不同意见可以提异议。"),
     "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员看着办。"),
@@ -67,6 +69,8 @@ class Posted:
     """Proposals of its cycle that are on the ballot now."""
     projects: int = 0
     """Of its cycle; C1 alone tells it."""
+    days_owed: bool = False
+    """Its end has come, but an outage is about to move it."""
 
     @property
     def passed(self) -> bool:
@@ -92,6 +96,7 @@ class Vote:
     by_council: bool = False
     since: datetime | None = None
     """When it came to stand as it does: a D3 before that is of a void round."""
+    days_owed: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,7 +174,7 @@ def _voting(vote: Vote, now: datetime) -> Standing:
         return Standing(RESOLVE, "unkept" if vote.keepers else "frozen")
     if now < vote.closes_at:
         return Standing(RESOLVE, "voting", vote.closes_at)
-    return Standing(RESOLVE, "counting")
+    return Standing(RESOLVE, "vote_owed" if vote.days_owed else "counting")
 
 
 _NEXT = {D1: (DELIBERATE, "deliberating"), D2: (RESOLVE, "preparing"), D3: (EXECUTE, "executing")}
@@ -181,7 +186,7 @@ def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing
     if notice.held(now):
         return Standing(station, "held")
     if notice.ends_at is not None and notice.ends_at <= now:
-        return Standing(station, "letter_box")
+        return Standing(station, "notice_owed" if notice.days_owed else "letter_box")
     return Standing(station, words, notice.ends_at)
 
 

@@ -21,6 +21,7 @@ from micro_projects.front.links import link
 from micro_projects.front.queries import Shown, Year
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.show import ZONE, named, short_day
 
@@ -73,7 +74,7 @@ def progress(
     cycle = year.cycle
     own = [s for s in shown if s.notice.cycle_id == cycle.id and s.notice.owner_code == cycle.code]
     newest = max((r for r in rounds if r.cycle_id == cycle.id), key=lambda r: r.id, default=None)
-    vote = _vote(newest) if newest else None
+    vote = _vote(newest, now) if newest else None
     standing = station_rules.standing(cycle.state, year.phases, [s.posted for s in own], vote, now)
     return Progress(
         place,
@@ -86,7 +87,7 @@ def progress(
     )
 
 
-def _vote(one: Round) -> Vote:
+def _vote(one: Round, now: datetime) -> Vote:
     return Vote(
         one.state == "adopted",
         one.opens_at,
@@ -95,6 +96,7 @@ def _vote(one: Round) -> Vote:
         keepers=bool(one.keepers),
         by_council=one.resolve_by == "council",
         since=one.state_since,
+        days_owed=seems_closed(one, now),
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -28,6 +29,8 @@ from micro_projects.cycles.station_rules import Posted, Window
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.disclosure.periods.queries import seems_over_after, unaccounted
+from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -114,10 +117,13 @@ class Shown(NamedTuple):
 
 def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
     """The notices that gate these cycles, and the `RUNNING` below `path` that end next: one statement, oldest first."""
-    return [
-        Shown(n, Posted(n.kind, n.posted_at, n.ends_at, *counted))
-        for n, *counted in db.session.execute(*_notices(cycle_ids, path, now))
-    ]
+    found: dict[int, Shown] = {}
+    for n, outage, *counted in db.session.execute(*_notices(cycle_ids, path, now)):
+        posted = Posted(n.kind, n.posted_at, n.ends_at, *counted)
+        if outage and not posted.passed and seems_over_after(n, [outage], now):
+            found[n.id] = Shown(n, replace(posted, days_owed=True))
+        found.setdefault(n.id, Shown(n, posted))
+    return list(found.values())
 
 
 @built_once
@@ -142,7 +148,8 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tupl
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
     either = union_all(select(Notice.id).where(gates), select(soonest.c.id))  # each by its index
-    return select(Notice, *counted).where(Notice.id.in_(either)).order_by(Notice.id)
+    query = select(Notice, Outage, *counted).outerjoin_from(Notice, Outage, unaccounted())
+    return query.where(Notice.id.in_(either)).order_by(Notice.id)
 
 
 def _of_notice(what: Any, of: Any) -> Select[int]:

@@ -140,6 +140,7 @@ _VOTING = {
     "unkept": (BALLOT,),
     "voting": (VOTE,),
     "resolving": (RESOLVING,),
+    "vote_owed": (BALLOT,),
     "counting": (RESULT,),
 }
 _STARTING = {"pack": (READ_RULES,), "held": (READ_RULES,)}

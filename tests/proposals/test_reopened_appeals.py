@@ -78,6 +78,9 @@ def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, los
     else:
         outages.down(story.clock, notice.gate_unconfirmed_at + timedelta(hours=1), served=False)
         to(story, story.now)
+        visits = Visits(story.app, story.clock)
+        page = visits.sees("resident01", f"/proposals/{proposal.code}")
+        assert ("去申诉" in page, "期限还要顺延" in page) == (True, True)
         with pytest.raises(Refused, match="days_owed"), act() as now:
             actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
         outages.look(served=True)

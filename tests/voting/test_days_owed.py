@@ -6,13 +6,15 @@ from datetime import timedelta
 
 import pytest
 from voting.without_account.test_booths import cast, check_in, open_booth, typed
-from voting.without_account.test_letters import SignIn, print_one
+from voting.without_account.test_letters import SignIn, print_one, public_code
 
 from makers import outages
+from makers.visits import Visits
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.rounds import keys, queries
-from support import papers
+from support import papers, voids
 from support.client import Client
+from support.statements import counted
 from support.voting import Story
 
 HOUR, OWED = timedelta(hours=1), "耽误的时间还要补上"
@@ -58,3 +60,39 @@ def test_a_vote_that_gets_no_days_is_closed(voting: Story, why: str) -> None:
         keys.destroy(voting.round.code)
     with pytest.raises(Refused, match="round_closed"):
         voting.cast("resident01", voting.codes[0])
+
+
+def test_nor_does_the_cycles_station_or_the_printing_of_letters(
+    client: Client, voting: Story, sign_in: SignIn
+) -> None:
+    voting.to(voting.round.closes_at - HOUR)
+    outages.down(voting.clock, voting.round.closes_at + HOUR)
+    sign_in("worker1")
+    letters = f"/rounds/{voting.round.code}/letters"
+    for at in ("/", "/c/FT-LH", letters):
+        page = client.get(at).text
+        assert ("投票时间还要顺延" in page, "已经截止" in page) == (True, False)
+    said = client.post(f"{letters}/one", data={"entry": public_code(voting, "resident03")}).text
+    assert (OWED in said, "已经截止" in said) == (True, False)
+
+
+def test_a_results_notice_reads_as_over_unless_days_are_owed_and_at_no_cost(voting: Story) -> None:
+    notice = voids.adopted(voting, [[voting.codes[0]]] * 17)
+    visits, pages = Visits(voting.app, voting.clock), ("/c/FT-LH", f"/rounds/{voting.round.code}/result")
+
+    def read() -> tuple[list[bool], int]:
+        owed = ["公示期还要顺延" in visits.sees("", at) for at in pages]
+        with counted() as asked:
+            for at in pages:
+                visits.sees("", at)
+        return owed, len(asked)
+
+    usual = read()
+    outages.down(voting.clock, voting.clock.now() + HOUR)  # too short to count
+    voting.clock.move_to(notice.ends_at - HOUR)
+    outages.down(voting.clock, notice.ends_at + HOUR)
+    assert (usual[0], read()[0]) == ([False, False], [True, True])
+    voting.to(voting.clock.now())
+    voting.clock.move_to(notice.ends_at)
+    assert read() == usual
+    assert "公示期已满" in visits.sees("", pages[0])

@@ -11,6 +11,7 @@ from flask import jsonify, make_response, render_template, url_for
 
 from micro_projects.community.files import queries as files
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct import public_queries, rules
 from micro_projects.deliberation.conduct import review_actions as actions
 from micro_projects.deliberation.conduct import review_queries as queries
@@ -24,6 +25,7 @@ from micro_projects.deliberation.conduct.forms import (
 )
 from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
 from micro_projects.deliberation.conduct.queries import hidden_of
+from micro_projects.disclosure.periods import making_up
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web import paging
@@ -112,6 +114,12 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     hiding = review.state in rules.HIDING or (works and bool(hidden_of({review.kind: [review.said_id]})))
     sees = words is not None or (author if hiding else works)
     photo = queries.photo(review.kind, review.said_id) if sees else None
+    appeals = author and review.state == "hidden"
+    days_owed = (
+        appeals
+        and at >= review.due_at
+        and making_up.is_owed(review.state_since, cycles.pack_of(review.place_id).appeal_days, at)
+    )
     return render_template(
         "deliberation/review.html",
         photo=photo,
@@ -129,7 +137,8 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         works=works,
         deciding=deciding,
         author=author,
-        may_appeal=author and review.state == "hidden" and at < review.due_at,
+        may_appeal=appeals and (at < review.due_at or days_owed),
+        days_owed=days_owed,
         may_read=reads and actions.may_read(_sure(actor), review, at),
         hiding=hiding,
         words=words,

@@ -11,7 +11,7 @@ from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import require
+from micro_projects.kernel.refusal import Refused, require
 
 
 def later_end(
@@ -34,6 +34,14 @@ def later_end(
 def require_none_owed(since: datetime, until: datetime, now: datetime) -> None:
     """Before somebody is told that such a time is over: refused in other words where it is about to get days."""
     require(later_end(since, until, now) is None, rules.DAYS_OWED)
+
+
+def is_owed(since: datetime, days: int, now: datetime) -> bool:
+    """For a page: whether a time of so many working days, whose stored end has come, is about to get more."""
+    try:
+        return later_end(since, places.due_after(since, days), now) is not None
+    except Refused:  # the outage lasts
+        return True
 
 
 def later_appeal(since: datetime, until: datetime, now: datetime) -> datetime | None:

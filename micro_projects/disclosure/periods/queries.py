@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -87,6 +87,21 @@ def gains_days(notice: Notice, now: datetime) -> bool:
 def seems_over(notice: Notice, now: datetime) -> bool:
     """Whether its end has come, but is about to be moved by an outage."""
     return notice.ends_at is not None and notice.ends_at <= now and gains_days(notice, now)
+
+
+def unaccounted() -> ColumnElement[bool]:
+    """That an `Outage` fell into a `Notice`'s period and added nothing yet: for the statement that reads the notice."""
+    added = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.outage_id == Outage.id)
+    long = Outage.seconds >= rules.COUNTS_ON_LAST_DAY.total_seconds()
+    within = Outage.ends_at.is_(None) | (long & (Outage.ends_at > Notice.posted_at))
+    return (Outage.starts_at < Notice.ends_at) & within & ~added.correlate(Notice, Outage)
+
+
+def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -> bool:
+    """`seems_over` for who has read its `unaccounted` outages: no statement unless one of them counts."""
+    since, until = notice.posted_at, notice.ends_at
+    lost = until and any(rules.counts(one.starts_at, one.ends_at or now, since, until) for one in outages)
+    return bool(lost) and seems_over(notice, now)
 
 
 def select_counted_before() -> Select[Notice]:

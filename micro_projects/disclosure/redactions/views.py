@@ -15,6 +15,7 @@ from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.facts.part_words import in_order, part_name
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.notices import showing
+from micro_projects.disclosure.periods import making_up
 from micro_projects.disclosure.redactions import actions, queries, rules
 from micro_projects.disclosure.redactions import overdue as redaction_overdue
 from micro_projects.disclosure.redactions.forms import AppealRedaction, DecideRedaction, Withhold
@@ -57,6 +58,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
     appeals = queries.appeals(row.id)
     waiting = [one for one in appeals if one.decided_at is None]
     shows(max((one.id for one in waiting), default=0))
+    over = row.state == "hidden" and row.appeal_until is not None and row.appeal_until <= now()
     return render_template(
         "disclosure/redaction.html",
         **case._asdict(),
@@ -68,6 +70,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         sentence=showing.sentence(case.entry),
         appeals=appeals,
         waiting=waiting,
+        days_owed=over and row.confirmed_at and making_up.is_owed(row.confirmed_at, rules.APPEAL_DAYS, now()),
         due=min((redaction_overdue.due_of(one) for one in waiting), default=None),
         works=works,
         took_part=actor is not None and queries.took_part(row, actor.person_id),

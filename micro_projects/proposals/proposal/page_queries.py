@@ -28,6 +28,8 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.periods.queries import unaccounted
+from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
@@ -248,6 +250,8 @@ class Sheet(NamedTuple):
     objected: str | None = None
     d2_let_go: bool | None = None
     """Of a deferred one: `deferral_queries.objected` and `let_go`."""
+    was_down: bool | None = None
+    """Of one that is screened out: whether an outage is not accounted for in a D1 of its cycle."""
 
 
 def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
@@ -264,6 +268,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
     into, carried, copied, named = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
+    down = d1.with_only_columns(Notice.id).join(Outage, unaccounted()).correlate(Cycle).exists()
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
     later, its = aliased(Proposal), aliased(SubjectRow)
     continued = select(its.code).join(later, later.id == its.id).where(later.carried_from_id == Proposal.id)
@@ -298,6 +303,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             case((Proposal.state == "refused", asking_limit())),
             case((Proposal.state == fixed("deferred"), deferral_queries.objected())),
             case((Proposal.state == fixed("deferred"), deferral_queries.let_go())),
+            case((Proposal.state == fixed("screened_out"), down)),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)

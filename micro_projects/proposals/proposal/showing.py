@@ -16,6 +16,7 @@ from micro_projects.cycles.rules import window_open
 from micro_projects.disclosure.log.kinds import KINDS as NOTICES
 from micro_projects.disclosure.objections import holds
 from micro_projects.disclosure.objections.holds import Held
+from micro_projects.disclosure.periods.queries import seems_over
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import Refused
@@ -158,12 +159,22 @@ def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: da
         photos=author and p.state in photo_rules.STATES,
         point=author and point_rules.in_time(p.state, author=not worker) is None,
         withdraw=author and MACHINE.can(p.state, "withdraw"),
-        appeal=appealing and author and (sheet.d1_ends is None or now < sheet.d1_ends),
+        appeal=appealing and author and _may_appeal(sheet, now),
         carry=p.state in ("deferred", "lapsed") and author and _may_carry(sheet, now),
         screening=p.state == "seconded" and (worker or (judges and can("proposal.screen"))),
         conditions=p.state in ("deliberating", "deferred", "advanced") and can("proposal.condition"),
         decision=p.state in decider and judges and can(decider[p.state]),
     )
+
+
+def _may_appeal(sheet: Sheet, now: datetime) -> bool:
+    """Until the first D1 ends, and while an outage's days are owed to it."""
+    if sheet.d1_ends is None or now < sheet.d1_ends:
+        return True
+    notice = (
+        queries.first_notice(sheet.cycle.id, "D1") if sheet.was_down and sheet.cycle.state == "open" else None
+    )
+    return notice is not None and seems_over(notice, now)
 
 
 def _may_carry(sheet: Sheet, now: datetime) -> bool:

@@ -9,6 +9,7 @@ from typing import Any
 from flask import render_template, url_for
 
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.periods import making_up
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.audits import (
     actions,
@@ -122,7 +123,9 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
     heard = one.state == "hearing" and who is not None and queries.heard_as(who, one) is not None
     names = OWN_FORMS[one.state] if audits_it else ()
     in_time = heard and not rules.heard(0, one.hear_until, now())
-    open_forms = [*names, *(("respond",) if in_time else ())]
+    just_over = heard and not in_time and one.reminded_at is None
+    days_owed = just_over and making_up.is_owed(one.state_since, rules.HEARING_DAYS, now())
+    open_forms = [*names, *(("respond",) if in_time or days_owed else ())]
     found_here = queries.findings(one.id)
     papers = queries.papers(one.id) if audits_it or one.report else []
     if heard or audits_it:
@@ -136,6 +139,7 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
         and not audits_it
         and may(who, "audit.sample", one.place_id, one.path),
         heard=heard,
+        days_owed=days_owed,
         forms={name: form if isinstance(form, KINDS[name]) else _blank(name, one) for name in open_forms},
         looks=_looks(one, form, audits_it),
         blank_look=_blank("look", one) if audits_it else None,

@@ -11,6 +11,7 @@ from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, found, require
@@ -24,7 +25,7 @@ from micro_projects.voting.codes.rules import Kind, Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import casting, households, receipts
-from micro_projects.voting.rounds.lost_days import require_in_time
+from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
@@ -43,7 +44,7 @@ def issue(
     """
     permit(by, "code.issue", round_.place_id, round_.path)
     require(not round_.without_vote, code_rules.NO_LETTERS)
-    code_rules.require_letters(round_.channels, round_.state, closing(round_, now), now)
+    require_printable(round_, now)
     require(0 < len(codes) <= code_rules.MOST_LETTERS, code_rules.NOTHING_TO_PRINT)
     require(_may_have(round_.id, list(codes)) == len(codes), code_rules.HAS_PAPER)
     cancelled = _cancel(round_.id, list(codes), now)
@@ -75,6 +76,12 @@ def issue(
         facts={"round": round_.code, **figures, "root": run.root.hex()},
     )
     return run
+
+
+def require_printable(round_: Round, now: datetime) -> None:
+    """A letter names the closing minute: none is printed after it, nor while an outage is about to move it."""
+    require(not seems_closed(round_, now), DAYS_OWED)
+    code_rules.require_letters(round_.channels, round_.state, closing(round_, now), now)
 
 
 def _may_have(round_id: int, entries: list[int]) -> int:

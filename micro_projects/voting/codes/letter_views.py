@@ -21,6 +21,7 @@ from micro_projects.voting.codes.queries import Recipient, Voter
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import enrolment, queries
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
@@ -54,6 +55,7 @@ def _page(
         voters,
         refused,
         may_print=code_rules.before_closing(round_.state, closing(round_, now()), now()),
+        owed=seems_closed(round_, now()),
         areas=code_queries.areas(round_.id),
         counts=code_queries.account(round_.id),
         runs=runs,
@@ -117,7 +119,7 @@ def _require_seen(round_: Round, form: Letters) -> None:
 
 def _printed(round_: Round, to: Sequence[Recipient], *, again: bool) -> Response:
     """Draw codes, print them, put them in force, send the file. Typesetting is slow: it is done before the act."""
-    code_rules.require_letters(round_.channels, round_.state, closing(round_, now()), now())
+    code_actions.require_printable(round_, now())
     require(to, code_rules.NOTHING_TO_PRINT)
     codes = {one.entry_id: base32.drawn(LETTER_LENGTH) for one in to}
     made = code_printing.letters(round_, to, codes, now())

@@ -8,6 +8,7 @@ from typing import Any
 from flask import Response, render_template, url_for
 from flask_babel import gettext as _
 
+from micro_projects.disclosure.periods.queries import seems_over_after
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.keepers.queries import closing
@@ -30,7 +31,7 @@ def result(code: str) -> Any:
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
     counted = round_.state in rules.COUNTED
-    notice, withheld = noticed.of(round_)
+    posted = noticed.of(round_)
     return render_template(
         "voting/results/result.html",
         round=round_,
@@ -45,8 +46,9 @@ def result(code: str) -> Any:
         shown=result_pages.shown(round_) if counted else None,
         by_channel=by_channel,
         voted=sum(by_channel.values()),
-        notice=notice,
-        withheld=withheld,
+        notice=posted.notice,
+        owed=posted.notice and seems_over_after(posted.notice, posted.outages, now()),
+        withheld=posted.withheld,
         records=round_files.records_public(round_),
     )
 

@@ -237,6 +237,9 @@ def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> No
     due = review.due_at
     story.clock.forward(due - story.now)
     refused("words_appeal_over", lambda now: actions.appeal(story.as_("resident05"), review, "晚了", now))
+    assert "提出申诉" not in Visits(story.app, story.clock).sees(
+        "resident05", f"/words/reviews/{review.token}"
+    )
     tick(story.app)
     db.session.rollback()
     assert reviews.by_id(review.id).state == "confirmed"
@@ -246,6 +249,9 @@ def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> No
 def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     review = hidden(story, reported(story, said(story, story.deliberating())))
     outages.down(story.clock, review.due_at + timedelta(days=2))
+    visits, at = Visits(story.app, story.clock), f"/words/reviews/{review.token}"
+    assert "期限还要顺延" in visits.sees("resident05", at)
+    assert "没有骂人" in visits.presses("resident05", at, "/appeal", 409, text="没有骂人").text
     refused("days_owed", lambda now: actions.appeal(story.as_("resident05"), review, "没有骂人", now))
     tick(story.app)
     db.session.rollback()

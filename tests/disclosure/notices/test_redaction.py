@@ -15,6 +15,7 @@ from sqlalchemy.exc import DBAPIError
 
 from makers import holidays, outages
 from makers.objecting import Objecting
+from makers.visits import Visits
 from micro_projects import keeping, serving
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
@@ -450,6 +451,9 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
     appeals("resident01")
     outages.down(story.clock, first + timedelta(hours=1), served=False)
     story.tick()
+    visits, at = Visits(story.app, story.clock), f"/redactions/{code}"
+    assert "期限还要顺延" in visits.sees("resident02", at)
+    assert "不是隐私" in visits.presses("resident02", at, "/appeal", 409, text="不是隐私").text
     with pytest.raises(Refused, match="days_owed"):
         appeals("resident02")
     outages.look(served=True)
@@ -459,6 +463,7 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
     story.tick()
     with pytest.raises(Refused, match="appeal_over"):
         appeals("resident03")
+    assert "登录后申诉" not in visits.sees("", at)
     assert (story.row(code).state, list(over_but_appealed(story.clock.now()))) == ("hidden", [])
 
 

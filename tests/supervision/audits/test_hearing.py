@@ -51,8 +51,10 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
     outages.down(works.clock, first + timedelta(hours=1), served=False)
     lasting = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     assert "耽误的时间还要补上" in lasting
-    said = Visits(works.app, works.clock).sends("officer", f"{at}/respond", 409, text="没有拆分")
-    assert "耽误的时间还要补上" in said
+    visits = Visits(works.app, works.clock)
+    assert "期限还要顺延" in visits.sees("officer", at)
+    said = visits.presses("officer", at, "/respond", 409, text="没有拆分").text
+    assert ("定下以后才能办" in said, "没有拆分" in said) == (True, True)
     outages.look(served=True)
     early = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     tick(works.app)
