@@ -62,14 +62,14 @@ def test_a_vote_that_gets_no_days_is_closed(voting: Story, why: str) -> None:
         voting.cast("resident01", voting.codes[0])
 
 
-def test_nor_does_the_cycles_station_or_the_printing_of_letters(
+def test_nor_does_the_cycles_station_the_list_of_booths_or_the_printing_of_letters(
     client: Client, voting: Story, sign_in: SignIn
 ) -> None:
     voting.to(voting.round.closes_at - HOUR)
     outages.down(voting.clock, voting.round.closes_at + HOUR)
     sign_in("worker1")
     letters = f"/rounds/{voting.round.code}/letters"
-    for at in ("/", "/c/FT-LH", letters):
+    for at in ("/", "/c/FT-LH", letters, f"/rounds/{voting.round.code}/booths"):
         page = client.get(at).text
         assert ("投票时间还要顺延" in page, "已经截止" in page) == (True, False)
     said = client.post(f"{letters}/one", data={"entry": public_code(voting, "resident03")}).text

@@ -24,6 +24,7 @@ from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import Voter
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import enrolment, pages, queries
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
 from micro_projects.web.acting import act, me, now
@@ -62,6 +63,7 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
         counts=code_queries.account(round_.id, now()),
         form=form,
         closes=closes,
+        owed=seems_closed(round_, now()),
         may_open=code_rules.before_closing(round_.state, closes, now()),
         extra=lines(refused),
     )
