@@ -1,7 +1,8 @@
-"""Run every benchmark in turn, or those named, and write their sections of benchmarks/results.md.
+"""Run every benchmark, or those named, and write their sections of benchmarks/results.md.
 
 They are to take less than 20 minutes on two cores: modules are compiled once, the year and the founding that several
-stand on are played once, and long ones are shorter. One that is named runs whole, or with the numbers after its name.
+stand on are played once, long ones are shorter, and of those that need one core two run at a time. One that is named
+runs alone and whole, or with the numbers after its name.
 """
 
 from __future__ import annotations
@@ -15,6 +16,8 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from time import perf_counter, strftime
 
@@ -37,6 +40,11 @@ WHOLE = "*district.py 100,"
 """A section that only its own long run writes anew: a short one says less."""
 BY_NAME = ("every_act", "large_acts_postgresql")
 """Those for which there is no time among the others."""
+LANES = (
+    ("acts", "evidence", "pages", "prices", "sheets", "similar", "tick", "verify", "voting_page"),
+    ("counting", "explaining", "grouping", "large_acts", "roll"),
+)
+"""Those that keep one core busy, in two rows of about one length. The others have the machine to themselves."""
 PLAYED = (
     "sqlite-template_*",
     "template_*",
@@ -56,27 +64,30 @@ def main(wanted: list[str]) -> None:
 
     results = FOLDER / "results.md"
     known = _known(results.read_text(encoding="utf-8")) if results.exists() else {}
-    paths = [path for path in sorted(FOLDER.glob("*.py")) if path.stem not in PARTS]
+    names = [path.stem for path in sorted(FOLDER.glob("*.py")) if path.stem not in PARTS]
     numbers = tuple(word for word in wanted if word.isdigit())
+    usual = [name for name in names if name not in BY_NAME and WHOLE not in known.get(name, "")]
+    chosen = [name for name in names if name in wanted] if wanted else usual
+    lanes = () if wanted or (os.cpu_count() or 1) < len(LANES) else LANES
+
+    def in_turn(some: Iterable[str], played: Path, how: str = "") -> None:
+        played.mkdir(exist_ok=True)
+        for name in some:
+            given = numbers if wanted else SHORTER.get(name, ())
+            section = _section(FOLDER / f"{name}.py", played, given)
+            below = f"*{' '.join((f'{name}.py', *given))}, {strftime('%Y-%m-%d')}{how}: {describe()}*"
+            known[name] = "\n\n".join([*section, below])
+
     began = perf_counter()
     with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as shared:
         rundir.compile_once(Path(shared))
-        (played := Path(shared, "played")).mkdir()
-        for path in paths:
-            if (
-                path.stem not in wanted
-                if wanted
-                else WHOLE in known.get(path.stem, "") or path.stem in BY_NAME
-            ):
-                continue
-            given = numbers if wanted else SHORTER.get(path.stem, ())
-            section = _section(path, played, given)
-            known[path.stem] = "\n\n".join(
-                [*section, f"*{' '.join((path.name, *given))}, {strftime('%Y-%m-%d')}: {describe()}*"]
-            )
+        folders = [Path(shared, f"played-{number}") for number in range(len(LANES))]
+        with ThreadPoolExecutor(len(LANES)) as pool:
+            list(pool.map(partial(in_turn, how=", on one core of two at work"), lanes, folders))
+        in_turn([name for name in chosen if not any(name in lane for lane in lanes)], folders[0])
     print(f"\nAll of it: {(perf_counter() - began) / 60:.1f} minutes.")
     parts = ["# Results", "Made by `make bench`; how to read them: [README.md](README.md)."]
-    parts += [known[path.stem] for path in paths if path.stem in known]
+    parts += [known[name] for name in names if name in known]
     results.write_text("\n\n".join(parts) + "\n", encoding="utf-8")
 
 
@@ -89,24 +100,20 @@ def _known(text: str) -> dict[str, str]:
 def _section(path: Path, played: Path, given: tuple[str, ...]) -> list[str]:
     """Its heading and what it said."""
     told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
-    print(f"\n== {path.stem}", flush=True)
+    print(f"{path.stem} …", flush=True)
     paths = os.pathsep.join(map(str, (ROOT, FOLDER, ROOT / "tests")))
     began = perf_counter()
-    with subprocess.Popen(
+    run = subprocess.run(
         [sys.executable, __file__, "--one", played, path, *given],
         cwd=ROOT,
         env=os.environ | {"PYTHONPATH": paths},
         stdout=subprocess.PIPE,
         text=True,
-    ) as run:
-        said = []
-        for line in run.stdout or ():
-            print(line, end="", flush=True)
-            said.append(line)
-    print(f"({perf_counter() - began:.0f} s)", flush=True)
-    if run.returncode:
-        said.append(f"\nIt broke: exit {run.returncode}.")
-    return [f"## {told.splitlines()[0]}", "".join(said).strip()]
+        check=False,
+    )
+    said = run.stdout + (f"\nIt broke: exit {run.returncode}." if run.returncode else "")
+    print(f"\n== {path.stem}, {perf_counter() - began:.0f} s\n{said}", flush=True)
+    return [f"## {told.splitlines()[0]}", said.strip()]
 
 
 def one(played: Path, path: str) -> None:
