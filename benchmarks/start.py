@@ -14,7 +14,7 @@ from pathlib import Path
 
 import httpx
 
-from machine import show, table
+from machine import Times, table
 from support import rundir
 
 RUNS = 3
@@ -25,6 +25,11 @@ BARE = (
     "import sys; from flask import Flask; app = Flask('bare'); app.add_url_rule('/', view_func=lambda: 'x'); "
     "from werkzeug.serving import run_simple; run_simple('127.0.0.1', int(sys.argv[1]), app)"
 )
+TABLES = (
+    "import gc; gc.disable(); from micro_projects import packages; packages.load_models(); "
+    "from sqlalchemy.orm import configure_mappers; configure_mappers(); "
+)
+"""What comes before the first statement, however late pages and acts were loaded."""
 
 
 def free_port() -> int:
@@ -63,7 +68,7 @@ def _cpu() -> float:
 
 
 def main() -> None:
-    """Ours, then an empty Flask application under the development server, by turns."""
+    """Ours, then an empty Flask application under the development server, without and with our tables, by turns."""
     with tempfile.TemporaryDirectory() as name:
         folder, port = Path(name), free_port()
         rundir.compile_once(folder)
@@ -76,24 +81,28 @@ def main() -> None:
         }
         log = folder / "serve.log"
         subprocess.run([*COMMAND, "init"], env=environment, check=True, capture_output=True)
-        ours, bare = [], []
-        spent: list[list[float]] = [[], []]
+        commands = {
+            "serve": [*COMMAND, "serve"],
+            "an empty Flask application": [sys.executable, "-c", BARE, str(port)],
+            "the same with our tables mapped, and no page of ours": [
+                sys.executable,
+                "-c",
+                TABLES + BARE,
+                str(port),
+            ],
+        }
+        taken: dict[str, list[float]] = {what: [] for what in commands}
+        used: dict[str, list[float]] = {what: [] for what in commands}
         for turn in range(RUNS + 1):
-            for command, taken, used in (
-                ([*COMMAND, "serve"], ours, spent[0]),
-                ([sys.executable, "-c", BARE, str(port)], bare, spent[1]),
-            ):
+            for what, command in commands.items():
                 began, before = time.perf_counter(), _cpu()
                 to_first_page(command, environment, address, log)
                 if turn:  # the first finds cold disk pages and uncompiled modules
-                    taken.append(_READ[-1] - began)
-                    used.append(_cpu() - before)
+                    taken[what].append(_READ[-1] - began)
+                    used[what].append(_cpu() - before)
     rows = [
-        [what, target, " / ".join(map(show, sorted(taken))), " / ".join(map(show, sorted(used)))]
-        for what, target, taken, used in (
-            ("serve", "2 s", ours, spent[0]),
-            ("an empty Flask application", "", bare, spent[1]),
-        )
+        [what, "2 s" if what == "serve" else "", Times(tuple(taken[what]), 1), Times(tuple(used[what]), 1)]
+        for what in commands
     ]
     print(f"{RUNS} starts each, by turns, after one not counted; until the home page is read.\n")
     print(table(["what", "target", "least / median / most", "CPU of all its processes"], rows))
