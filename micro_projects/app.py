@@ -8,7 +8,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from flask import Flask, request, url_for
+from flask import Flask, current_app, request
 from flask_login import LoginManager, current_user
 from flask_wtf.csrf import CSRFProtect
 from sqlalchemy.exc import ArgumentError
@@ -184,19 +184,20 @@ def _context() -> dict[str, Any]:
 def _frame() -> dict[str, Any]:
     from micro_projects.front.frame import frame
 
+    me = me_or_none()
     return {
         "csp_nonce": security.nonce,
         "static_url": static_url,
-        "me": me_or_none(),
-        "signed_in": current_user.is_authenticated,
-        "held_back": current_user.is_authenticated and current_user.held_back,
+        "me": me,
+        "signed_in": me is not None,
+        "held_back": me is not None and current_user.held_back,
         **frame(),
     }
 
 
 def static_url(path: str) -> str:
     """A static file's address with a part of its hash, cacheable for ever."""
-    return url_for("static", filename=path, v=_fingerprint(path))
+    return current_app.url_for("static", filename=path, v=_fingerprint(path))
 
 
 @lru_cache(maxsize=256)

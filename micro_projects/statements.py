@@ -45,7 +45,7 @@ KINDS_OF_PEOPLE = 16
 _ALIASES: dict[tuple[Any, str], Any] = {}
 
 
-def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
+def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]]:
     """Call what `build` makes with values: ``db.session.execute(*_below(path, now))``.
 
     `build` itself is called once, with a parameter to bind where each value goes: it may compare them, not look.
@@ -68,7 +68,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, Any]]]:
         return _keyed(cast(Callable[..., S], build)(**places))
 
     @wraps(build)
-    def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, Any]]:
+    def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
         values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
             expects.bind(*args, **kwargs)  # it says what is wrong, if anything

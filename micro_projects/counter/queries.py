@@ -17,7 +17,7 @@ from micro_projects.cycles.queries import asks
 from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
-from micro_projects.proposals.proposal import queries as proposal_queries
+from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import built_once
 from micro_projects.voting.codes.models import BoothShift
@@ -59,7 +59,7 @@ def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
 
 def proposals(entry: RollEntry) -> Sequence[Proposal]:
     """This resident's drafts, this year's own and what lapsed; then those to second, the nearest to enough first."""
-    own, seconded = Proposal.author_id == entry.person_id, proposal_queries.seconded_by(entry.id)
+    own, seconded = Proposal.author_id == entry.person_id, seconding_queries.seconded_by(entry.id)
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
         select(Proposal)

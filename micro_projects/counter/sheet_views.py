@@ -16,7 +16,7 @@ from micro_projects.counter import queries, rules
 from micro_projects.counter.blueprint import bp
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal import sheet_actions
+from micro_projects.proposals.proposal import seconding_queries, sheet_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.rules import NO_PROPOSAL
@@ -113,7 +113,7 @@ def sheet_post(place: str, code: str) -> Any:
 
 
 def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
-    there = proposals.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
+    there = seconding_queries.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
     seen: set[int] = set()
     read = []
     for one in found:

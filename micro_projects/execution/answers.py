@@ -25,7 +25,14 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import newcomer_actions
 from micro_projects.execution.procurement import queries as procurement_queries
-from micro_projects.execution.project import actions, asked_queries, overdue_actions, queries, waiting
+from micro_projects.execution.project import (
+    actions,
+    asked_queries,
+    award_queries,
+    overdue_actions,
+    queries,
+    waiting,
+)
 from micro_projects.execution.project.disclosing import as_corrected
 from micro_projects.execution.project.machine import STATES
 from micro_projects.execution.project.models import Project, Termination
@@ -94,7 +101,7 @@ def waits_for(subject_id: int, notice: Any) -> bool:
         return False
     if notice.kind != "E1":
         return True
-    made = queries.award(subject_id)
+    made = award_queries.award(subject_id)
     return made is not None and firm_queries.suspended_until(made.contractor_id, acting.now()) is None
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.execution import desk_queries
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
@@ -73,7 +73,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         if row.what in TITLES
     ]
     if "contractor" in actor.roles:
-        if queries.contractor_of(actor.id) is None:
+        if award_queries.contractor_of(actor.id) is None:
             items.append(DeskItem(REGISTER, "projects.register_contractor", {}))
         items += [
             DeskItem(

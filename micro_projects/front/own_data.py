@@ -7,7 +7,7 @@ from datetime import date, datetime
 from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import ScalarSelect, Table, func, select, union
+from sqlalchemy import ScalarSelect, Select, Table, func, select, union
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.letters import queries as letters
@@ -25,6 +25,7 @@ from micro_projects.neighbourhood.exchange import queries as exchange
 from micro_projects.neighbourhood.exchange.models import Need
 from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
+from micro_projects.statements import built_once
 from micro_projects.supervision.audits.acts.words import WORDS
 
 WRITTEN = {
@@ -63,8 +64,7 @@ LAST = 20
 
 def page(who: Actor, now: datetime) -> dict[str, Any]:
     """What is known, how much was written, what was done last."""
-    each = [_counted(table, column, who.id) for table, (column, _name) in WRITTEN.items()]
-    counts = db.session.execute(select(*each)).one()
+    counts = db.session.execute(*_select_page(who.id)).one()
     written = [(_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)]
     return {
         "known": _known(who.id),
@@ -75,6 +75,14 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
         "firm_years": (rules.KEPT + rules.FIRMS_LONGER).days // 365,
         "in_office": bool(who.bound_by),
     }
+
+
+@built_once
+def _select_page(
+    person_id: int,
+) -> Select[int, int, int, int, int, int, int, int, int, int, *tuple[Any, ...]]:
+    each = [_counted(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
+    return select(*each)
 
 
 def whole(who: Actor, now: datetime) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
-from micro_projects.neighbourhood import page_queries, queries, rules
+from micro_projects.neighbourhood import defect_queries, page_queries, queries, rules
 from micro_projects.neighbourhood.actions import open_unsolved
 from micro_projects.neighbourhood.desk import desk
 from micro_projects.neighbourhood.exchange import answers as exchange
@@ -49,7 +49,7 @@ def project_defects(project_id: int) -> list[Defect]:
             m.state == "answered" and m.office == "contractor",
             m.reported_at,
         )
-        for m, passed in queries.defects_passed_on(project_id)
+        for m, passed in defect_queries.defects_passed_on(project_id)
     ]
 
 
@@ -65,11 +65,11 @@ ANSWERS = exchange.ANSWERS | {
     ("file_only_for", "matter"): queries.photo_only_for,
     ("photo_of", "matter"): queries.photo_of,
     ("confided_to", "matter"): page_queries.confided_to,
-    ("firm_defects", "contractor"): queries.firm_defects,
+    ("firm_defects", "contractor"): defect_queries.firm_defects,
     ("desk", "neighbourhood"): desk,
 }
 LISTENS = (
-    ("open_findings", "project", queries.open_defects),
+    ("open_findings", "project", defect_queries.open_defects),
     ("project_defects", "project", project_defects),
     ("project_links", "project", project_links),
     ("project_unsolved", "project", open_unsolved),

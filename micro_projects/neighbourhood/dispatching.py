@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct.rules import concerned
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -105,7 +105,7 @@ def handles(by: Actor | None, matter: Matter) -> bool:
         return False
     if matter.office == "contractor":
         assert matter.firm_id is not None
-        mine = projects.firm_person(matter.firm_id) == by.id
+        mine = award_queries.firm_person(matter.firm_id) == by.id
     else:
         mine = answers_as(by, matter.office, matter)
     return mine and by.id not in apart(matter, {by.id: by.name})

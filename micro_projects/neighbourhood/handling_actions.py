@@ -12,7 +12,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
@@ -68,7 +68,9 @@ def pass_on(by: Actor, matter: Matter, text: str, now: datetime) -> None:
 
 def firm_reported(matter: Matter) -> bool:
     """Whether who speaks for the firm is among its reporters: then the firm cannot hold it."""
-    return matter.firm_id is not None and projects.firm_person(matter.firm_id) in queries.reporters(matter)
+    return matter.firm_id is not None and award_queries.firm_person(matter.firm_id) in queries.reporters(
+        matter
+    )
 
 
 def _require_open(by: Actor, matter: Matter) -> None:

@@ -58,10 +58,18 @@ def _reportable(place_id: int, limit: int) -> Select[Project]:
 def figures(place_id: int) -> list[Figures]:
     """A community's matters by kind: one statement."""
 
+    return [
+        Figures(row[0], *(int(value or 0) for value in row[1:]))
+        for row in db.session.execute(*_select_figures(place_id))
+    ]
+
+
+@built_once
+def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, int, int]:
     def n(condition: ColumnElement[bool]) -> ColumnElement[int]:
         return func.sum(case((condition, 1), else_=0))
 
-    query = (
+    return (
         select(
             Matter.kind,
             func.count(),
@@ -78,7 +86,6 @@ def figures(place_id: int) -> list[Figures]:
         .group_by(Matter.kind)
         .order_by(Matter.kind)
     )
-    return [Figures(row[0], *(int(value or 0) for value in row[1:])) for row in db.session.execute(query)]
 
 
 def total(of: Sequence[Figures]) -> Figures:

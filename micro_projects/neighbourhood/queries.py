@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, true
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.files.models import File
@@ -21,9 +21,13 @@ from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import found
+from micro_projects.neighbourhood.defect_queries import defects_passed_on as defects_passed_on
+from micro_projects.neighbourhood.defect_queries import firm_defects as firm_defects
+from micro_projects.neighbourhood.defect_queries import open_defect_rows as open_defect_rows
+from micro_projects.neighbourhood.defect_queries import open_defects as open_defects
 from micro_projects.neighbourhood.joining_queries import joinable
 from micro_projects.neighbourhood.models import Matter, MatterTurn
-from micro_projects.neighbourhood.rules import HOLDING, MACHINE, NO_MATTER, OFFICES
+from micro_projects.neighbourhood.rules import MACHINE, NO_MATTER, OFFICES
 from micro_projects.statements import another, built_once, starts_with
 
 OPEN = Matter.state.not_in(MACHINE.finals)
@@ -33,10 +37,13 @@ MOST_ALIKE = 500
 
 def matter(code: str) -> Matter:
     """The matter of that code; refused (404) when there is none."""
+    return found(db.session.scalar(*_select_matter(code)), NO_MATTER)
+
+
+@built_once
+def _select_matter(code: str) -> Select[Matter]:
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    return found(
-        db.session.scalar(query.where(SubjectRow.kind == "matter", SubjectRow.code == code)), NO_MATTER
-    )
+    return query.where(SubjectRow.kind == "matter", SubjectRow.code == code)
 
 
 def by_id(matter_id: int) -> Matter:
@@ -65,8 +72,13 @@ def next_number(about_id: int) -> int:
 
 def turns(matter_id: int) -> Sequence[MatterTurn]:
     """A matter's course, oldest first."""
+    return db.session.scalars(*_select_turns(matter_id)).all()
+
+
+@built_once
+def _select_turns(matter_id: int) -> Select[MatterTurn]:
     query = select(MatterTurn).where(MatterTurn.matter_id == matter_id)
-    return db.session.scalars(query.order_by(MatterTurn.id)).all()
+    return query.order_by(MatterTurn.id)
 
 
 def course(matter: Matter) -> Sequence[MatterTurn]:
@@ -103,13 +115,17 @@ def reporters(matter: Matter) -> set[int]:
 def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
     """The same for several, by matter: one statement."""
     found = {matter.id: {matter.reporter_id} for matter in matters}
-    query = select(Matter.joined_id, Matter.signal_id, Matter.reporter_id)
-    query = query.where(or_(Matter.joined_id.in_(found), Matter.signal_id.in_(found)))
-    for joined_id, signal_id, person in db.session.execute(query):
+    for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(found))):
         for one in (joined_id, signal_id):
             if one in found:
                 found[one].add(person)
     return found
+
+
+@built_once
+def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, int]:
+    query = select(Matter.joined_id, Matter.signal_id, Matter.reporter_id)
+    return query.where(or_(Matter.joined_id.in_(ids), Matter.signal_id.in_(ids)))
 
 
 def reported_by(person_id: int) -> Select[int]:
@@ -162,59 +178,10 @@ def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, 
 # -- what other packages ask ----------------------------------------------------------------------------------
 
 
-def open_defects(project_id: int) -> list[int]:
-    """Ids of a project's defects that keep its retention."""
-    return [matter.id for matter in open_defect_rows(project_id)]
-
-
-def open_defect_rows(project_id: int) -> Sequence[Matter]:
-    """Defects of a project that keep its retention."""
-    return [matter for matter, _passed in defects_passed_on(project_id)]
-
-
-def defects_passed_on(project_id: int) -> list[tuple[Matter, datetime | None]]:
-    """The same, each with when it was last passed to the firm: one statement.
-
-    A danger that the firm reported itself cannot be passed to it: that report stands for it.
-    """
-    its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), another(Matter, "own")
-    passed = select(func.max(MatterTurn.at)).where(*its)
-    known = select(func.min(own.reported_at)).join(Contractor, Contractor.person_id == own.reporter_id)
-    known = known.where(Contractor.id == Matter.firm_id, Matter.topic == "danger")
-    known = known.where(or_(own.id == Matter.id, own.joined_id == Matter.id))
-    query = select(Matter, func.coalesce(passed.scalar_subquery(), known.scalar_subquery())).where(
-        Matter.about_id == project_id, Matter.kind == "defect", Matter.state.in_(HOLDING)
-    )
-    return [(row[0], row[1]) for row in db.session.execute(query.order_by(Matter.id))]
-
-
 def has_open(about_id: int, kind: str) -> bool:
     """Whether a matter of a kind about a subject is open."""
     query = select(Matter.id).where(Matter.about_id == about_id, Matter.kind == kind, OPEN)
     return db.session.scalar(query.limit(1)) is not None
-
-
-def firm_defects(firm_id: int) -> tuple[int, int, int]:
-    """Of a firm's defects: reported; answered in time and not contradicted; left late by the firm itself."""
-    late = _late("contractor")
-    mended = and_(
-        Matter.answered_at.is_not(None), Matter.state.in_(("answered", "solved", "closed", "silent"))
-    )
-    query = select(func.count(), _sum(and_(mended, ~late)), _sum(late)).where(
-        Matter.firm_id == firm_id, Matter.kind == "defect", Matter.joined_id.is_(None)
-    )
-    row = db.session.execute(query).one()
-    return int(row[0]), int(row[1] or 0), int(row[2] or 0)
-
-
-def _late(office: str) -> ColumnElement[bool]:
-    return exists().where(
-        MatterTurn.matter_id == Matter.id, MatterTurn.act == "overdue", MatterTurn.office == office
-    )
-
-
-def _sum(condition: ColumnElement[bool]) -> ColumnElement[int]:
-    return func.sum(case((condition, 1), else_=0))
 
 
 def said(ids: Sequence[int]) -> dict[int, Said]:

@@ -12,7 +12,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
-from micro_projects.proposals import desk_queries, due_queries, postponing
+from micro_projects.proposals import desk_queries, due_queries, postponing, told_queries
 from micro_projects.proposals.listing import queries as listed
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
@@ -148,7 +148,7 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
         return not due_queries.is_counted(notice.cycle_id) and not queries.carried_to(subject_id)
     if state not in WAIT_FOR[notice.kind]:
         return False
-    return state not in ("advanced", "selected") or due_queries.is_told(subject_id, notice.kind)
+    return state not in ("advanced", "selected") or told_queries.is_told(subject_id, notice.kind)
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:

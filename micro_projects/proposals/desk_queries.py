@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.proposals import due_queries
+from micro_projects.proposals import due_queries, told_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
@@ -94,7 +94,7 @@ def _waiting(actor: Actor) -> Executable:
     window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
     ends = case(
         (Proposal.state == "draft", window.correlate(Cycle).scalar_subquery()),
-        (Proposal.state == "selected", due_queries.d3_let_go()),
+        (Proposal.state == "selected", told_queries.d3_let_go()),
         else_=d1.correlate(Cycle).scalar_subquery(),
     )
     return (

@@ -12,7 +12,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.periods.queries import unsettled
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, require_due
-from micro_projects.proposals import due_queries, postponing
+from micro_projects.proposals import due_queries, postponing, told_queries
 from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.proposal import actions, disclosure_actions, lost_days, queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun
@@ -151,7 +151,7 @@ def approval_late(now: datetime) -> Iterator[Due]:
 def note_approval(due: Due, now: datetime) -> None:
     """Disclose one."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
-    require_due(proposal.state == "selected" and due_queries.let_go(proposal.id))
+    require_due(proposal.state == "selected" and told_queries.let_go(proposal.id))
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import url_for
 from flask_babel import gettext as _
-from sqlalchemy import ColumnElement, exists, select
+from sqlalchemy import ColumnElement, Select, exists, select
 
 from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.disclosure.log.queries import newest_of_each
@@ -21,6 +21,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import built_once
 from micro_projects.voting import restoring, week
 from micro_projects.voting.entry import desk as paper_desk
 from micro_projects.voting.freezing.queries import is_not_repeated, never_rewritten, review_until, roll_until
@@ -33,7 +34,7 @@ from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.results import noticed
-from micro_projects.voting.rounds import enrolment, pages, queries, rules
+from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
@@ -51,8 +52,13 @@ VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新�
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """A round as others speak of it."""
-    rows = db.session.scalars(select(Round).where(Round.id.in_(ids)))
+    rows = db.session.scalars(*_select_describe(ids))
     return {r.id: Described(pages.title_of(r), url_for("voting.round", code=r.code)) for r in rows}
+
+
+@built_once
+def _select_describe(ids: Sequence[int]) -> Select[Round]:
+    return select(Round).where(Round.id.in_(ids))
 
 
 def interested(subject_id: int) -> set[int]:
@@ -91,8 +97,8 @@ def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Motions to void, with their ground; a second void only once the district agreed."""
     found = []
-    for request, round_ in queries.void_requests(place_id):
-        if queries.needs_consent(round_, request):
+    for request, round_ in void_queries.void_requests(place_id):
+        if void_queries.needs_consent(round_, request):
             continue
         ground = rules.GROUNDS[request.ground]
         found.append(
@@ -270,7 +276,7 @@ def _to_cast(round_: Round) -> DeskItem:
 def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
     """What the council is to be convened for."""
     held, items = request is not None and request.by_id is None, []
-    if request and queries.needs_consent(round_, request):
+    if request and void_queries.needs_consent(round_, request):
         items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
     elif request and held:
         page = "voting.round" if request.ground == "key" else "voting.reconciliation"
@@ -289,7 +295,7 @@ def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> l
         until = review_until(round_, now, ("reconsidering",))
         what = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
         return [_item(what, "voting.round", round_, until)] if until else []
-    if request and queries.needs_consent(round_, request):
+    if request and void_queries.needs_consent(round_, request):
         return [_item(N_("%(round)s有作废动议"), "voting.round", round_)]
     return []
 

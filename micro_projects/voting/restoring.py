@@ -10,7 +10,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.reconciliation.actions import move_void
-from micro_projects.voting.rounds import keys, queries
+from micro_projects.voting.rounds import keys, queries, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.telling import RESULT_IS_NEWS
 from micro_projects.web.sentence import say
@@ -31,7 +31,7 @@ def restored(since: datetime, now: datetime) -> None:
     moment = {"moment": since.isoformat()}
     for round_ in queries.in_states("frozen", "open"):
         if keys.is_lost(round_):
-            if now < round_.closes_at and queries.open_void_request(round_.id) is None:
+            if now < round_.closes_at and void_queries.open_void_request(round_.id) is None:
                 move_void(CLOCK_ACTOR, round_, now, "key")  # after closing the clock does
         elif round_.resolve_by == "residents":
             _tell(round_, moment, now)

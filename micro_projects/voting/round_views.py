@@ -17,7 +17,7 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import specimen as printing
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.voting.rounds import pages, queries, rules
+from micro_projects.voting.rounds import pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import paper
 from micro_projects.web.access import allow, may
@@ -58,7 +58,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     by_channel = queries.turnout(round_.id)
     waiting = round_course.waiting(round_)
     motion = waiting.motion if round_.state in rules.RUNNING else None
-    needs_consent = motion is not None and queries.needs_consent(round_, motion)
+    needs_consent = motion is not None and void_queries.needs_consent(round_, motion)
     if motion is not None:
         shows(motion.id)
     steps = round_course.course(round_, by_channel, waiting, now())
@@ -135,7 +135,7 @@ def consent_void(code: str) -> Any:
     """The district agrees to a second void."""
     round_, by = queries.round_or_404(code), me()
     with publish() as at:
-        motion = queries.request_or_refuse(round_.id)
+        motion = void_queries.request_or_refuse(round_.id)
         require_unchanged(motion.id)
         result_actions.consent_void(by, round_, motion, at)
     return redirect(url_for("voting.round", code=code), 303)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime, timedelta
+from typing import Any
 
 from flask import Flask, current_app, has_request_context, request
 from flask_login import current_user
@@ -26,6 +27,7 @@ CLOCK_LEAPT = Refusal(
 
 ACTED = "micro_projects.acted"
 """In a request's environment: something that it asked for is written."""
+_user: Callable[[], Any] = current_user._get_current_object  # the proxy looks for them at each attribute
 
 
 def now() -> datetime:
@@ -99,4 +101,5 @@ def me() -> Actor:
 
 def me_or_none() -> Actor | None:
     """The signed-in person, if somebody is."""
-    return current_user.actor if current_user.is_authenticated else None
+    user = _user()
+    return user.actor if user.is_authenticated else None

@@ -3,13 +3,15 @@
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from inspect import signature
 from itertools import count
 from threading import Barrier
+from types import FunctionType
 
 import pytest
 from sqlalchemy import literal, literal_column, select
 
-from micro_projects.extensions import db
+from micro_projects.extensions import UtcDateTime, db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import Compiled, another, built_once, in_or_below, starts_with
@@ -74,6 +76,28 @@ def test_paths_are_bound_and_keywords_are_looked_at(inside):
     found = [bool(db.session.scalar(*there(paths, turned=turned))) for paths, turned in asked]
     assert found == [True, False, True, False, False]
     assert built == [(1, False), (2, False), (1, True)]
+
+
+def test_every_instant_is_bound_as_one(inside):
+    """A parameter has the type of what it is compared with. Without one, SQLite would get local time for UTC."""
+    code = built_once(select).__code__
+    modules = [module for name, module in list(sys.modules.items()) if name.startswith("micro_projects.")]
+    functions = {one for module in modules for one in vars(module).values() if type(one) is FunctionType}
+    anybody = {"actor": Actor(1, "", (Holding("worker", 1, "A/"),), (OnRoll(1, 1, "A/"),)), "below": ["A/"]}
+    seen, untyped = 0, set()
+    for build in (one for one in functions if one.__code__ is code):
+        takes = signature(build).parameters
+        instants = {name for name, one in takes.items() if one.annotation in ("datetime", "datetime | None")}
+        if instants and all(
+            one.annotation == "bool" for one in takes.values() if one.kind is one.KEYWORD_ONLY
+        ):
+            statement, _ = build(**{name: anybody.get(name, True) for name in takes})
+            for bound, name in statement.compile(db.engine).bind_names.items():
+                seen += name in instants
+                if name in instants and not isinstance(bound.type, UtcDateTime):
+                    untyped.add(f"{build.__module__}.{build.__name__}: {name}")
+    assert seen > 50
+    assert not untyped
 
 
 def test_statements_that_are_known_again_are_never_taken_for_each_other(inside):

@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from flask import current_app
-from sqlalchemy import ColumnElement, Row, case, exists, func, select, true
+from sqlalchemy import ColumnElement, Row, Select, case, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.delivery.rules import replaces
@@ -27,7 +27,7 @@ from micro_projects.community.people.models import (
 )
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.statements import another, in_or_below
+from micro_projects.statements import another, built_once, in_or_below
 
 CODE = "code"
 """As what a code on its way is sealed."""
@@ -53,16 +53,20 @@ def choice(person_id: int) -> Chosen:
 
 def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
     """The same of each of these; SMS stands in for a channel whose address was deleted since."""
+    own = {
+        row.person_id: Chosen("sms" if row.channel and not is_kept else row.channel, row.least)
+        for row, is_kept in db.session.execute(*_select_choices(person_ids))
+    }
+    return dict.fromkeys(person_ids, Chosen("sms", DEADLINE)) | own
+
+
+@built_once
+def _select_choices(person_ids: Sequence[int]) -> Select[DeliveryChoice, bool]:
     kept = exists().where(
         PersonSecret.person_id == DeliveryChoice.person_id,
         PersonSecret.kind == case(ADDRESSES, value=DeliveryChoice.channel),
     )
-    query = select(DeliveryChoice, kept).where(DeliveryChoice.person_id.in_(person_ids))
-    own = {
-        row.person_id: Chosen("sms" if row.channel and not is_kept else row.channel, row.least)
-        for row, is_kept in db.session.execute(query)
-    }
-    return dict.fromkeys(person_ids, Chosen("sms", DEADLINE)) | own
+    return select(DeliveryChoice, kept).where(DeliveryChoice.person_id.in_(person_ids))
 
 
 def address(person_id: int, channel: str) -> str:
@@ -84,16 +88,20 @@ def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
 
 def replaced(letter_ids: Collection[int]) -> set[int]:
     """Which of these letters a later one to the same person has made untrue."""
+    rows = db.session.execute(*_select_replaced(list(letter_ids))) if letter_ids else ()
+    return {id_ for id_, new, old in rows if replaces(json.loads(new), json.loads(old))}
+
+
+@built_once
+def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
     later = another(Letter, "later")
-    query = (
+    return (
         select(Letter.id, later.facts, Letter.facts)
         .join(
             later, (later.person_id == Letter.person_id) & (later.id > Letter.id) & (later.url == Letter.url)
         )
         .where(Letter.id.in_(letter_ids), Letter.url != "")
     )
-    rows = db.session.execute(query) if letter_ids else ()
-    return {id_ for id_, new, old in rows if replaces(json.loads(new), json.loads(old))}
 
 
 def announced(keys: Sequence[str]) -> set[str]:
@@ -117,20 +125,29 @@ class OnRoll(NamedTuple):
 
 def next_entries(announcement: Announcement, limit: int) -> Sequence[OnRoll]:
     """The next people on the place's roll."""
+    return [
+        OnRoll(*row)
+        for row in db.session.execute(
+            *_select_next_entries(announcement.place_id, announcement.after, limit=limit)
+        )
+    ]
+
+
+@built_once
+def _select_next_entries(place_id: int, after: int, *, limit: int) -> Select[int, int, bool]:
     account = select(Account.person_id).where(
         Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
     )
-    query = (
+    return (
         select(RollEntry.id, RollEntry.person_id, account.exists())
         .where(
-            RollEntry.place_id == announcement.place_id,
+            RollEntry.place_id == place_id,
             RollEntry.removed_at.is_(None),
-            RollEntry.id > announcement.after,
+            RollEntry.id > after,
         )
         .order_by(RollEntry.id)
         .limit(limit)
     )
-    return [OnRoll(*row) for row in db.session.execute(query)]
 
 
 def due(now: datetime, limit: int) -> Sequence[Dispatch]:

@@ -32,7 +32,12 @@ def file(token: str) -> File:
 
 def is_named(token: str) -> bool:
     """Whether a row names these bytes."""
-    return db.session.scalar(select(File.id).where(File.token == token)) is not None
+    return db.session.scalar(*_select_is_named(token)) is not None
+
+
+@built_once
+def _select_is_named(token: str) -> Select[int]:
+    return select(File.id).where(File.token == token)
 
 
 def openable(token: str, by: Actor | None) -> File:

@@ -62,9 +62,13 @@ def words() -> dict[str, Label[str]]:
 
 def as_read(ids: Collection[int]) -> dict[int, dict[str, Any]]:
     """The same of these letters, by id."""
-    query = select(Letter.id, words()["msgid"], words()["facts"]).where(Letter.id.in_(ids))
-    rows = db.session.execute(query) if ids else ()
+    rows = db.session.execute(*_select_as_read(list(ids))) if ids else ()
     return {id_: {"facts": canonical.load(facts.encode()), "msgid": msgid} for id_, msgid, facts in rows}
+
+
+@built_once
+def _select_as_read(ids: Sequence[int]) -> Select[int, str, str]:
+    return select(Letter.id, words()["msgid"], words()["facts"]).where(Letter.id.in_(ids))
 
 
 class Shown(NamedTuple):
@@ -146,16 +150,19 @@ _asked: ContextVar[Mapping[int, set[int]]] = ContextVar("followers_asked", defau
 def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
     """Around an act that takes a step of many subjects: who follows them is asked once. Nobody begins to meanwhile."""
     found_: dict[int, set[int]] = {one: set() for one in subject_ids}
-    query = select(Follow.subject_id, Follow.person_id)
-    for one, person in db.session.execute(
-        query.where(Follow.subject_id.in_(found_), Follow.stopped_at.is_(None))
-    ):
+    for one, person in db.session.execute(*_select_followers_of(list(found_))):
         found_[one].add(person)
     token = _asked.set(found_)
     try:
         yield
     finally:
         _asked.reset(token)
+
+
+@built_once
+def _select_followers_of(subject_ids: Sequence[int]) -> Select[int, int]:
+    query = select(Follow.subject_id, Follow.person_id)
+    return query.where(Follow.subject_id.in_(subject_ids), Follow.stopped_at.is_(None))
 
 
 def followers(subject_id: int) -> set[int]:

@@ -12,7 +12,7 @@ from argon2.exceptions import InvalidHashError, VerifyMismatchError
 from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people import office_queries, queries, rules
+from micro_projects.community.people import office_queries, queries, rules, term_queries
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import (
@@ -230,7 +230,7 @@ def give_role(
     permit(by, "people.give_role", place.id, place.path)
     require(role in rules.ROLES, rules.UNKNOWN_ROLE)
     require(role not in rules.BY_SEATS, rules.THROUGH_SEATS)
-    require(queries.open_holding(person_id, role, place.id, from_on) is None, rules.HOLDS_ALREADY)
+    require(term_queries.open_holding(person_id, role, place.id, from_on) is None, rules.HOLDS_ALREADY)
     require(until_on is None or until_on >= from_on, rules.WRONG_TERM)
     if role not in rules.UNNAMED:
         name_in_full(person_id)

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 from sqlalchemy import Select, select
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:
@@ -24,4 +24,9 @@ def select_households(people: Select[int] | Collection[int]) -> Select[int]:
 
 def with_households(people: Collection[int]) -> set[int]:
     """They, and who lives with one of them: one statement."""
-    return {*people, *db.session.scalars(select_households(people))} if people else set()
+    return {*people, *db.session.scalars(*_select_with_households(list(people)))} if people else set()
+
+
+@built_once
+def _select_with_households(people: Sequence[int]) -> Select[int]:
+    return select_households(people)

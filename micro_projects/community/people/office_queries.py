@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, Select, func, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import Person, RoleHolding
@@ -15,17 +15,22 @@ from micro_projects.community.people.rules import SET_BY_OTHERS, TYPED_BY_OTHERS
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 
 def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
     """When somebody else last made a person's account or set its password, if that was after `since`."""
-    query = select(func.max(JournalEntry.at)).where(
+    return db.session.scalar(*_select_password_set_by_others(person_id, since))
+
+
+@built_once
+def _select_password_set_by_others(person_id: int, since: datetime) -> Select[datetime]:
+    return select(func.max(JournalEntry.at)).where(
         JournalEntry.at > since,
         JournalEntry.act.in_(SET_BY_OTHERS),
         JournalEntry.on_behalf_of == person_id,
     )
-    return db.session.scalar(query)
 
 
 def password_typed_by_other(person_id: int) -> JournalEntry | None:

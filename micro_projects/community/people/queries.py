@@ -39,6 +39,9 @@ from micro_projects.community.people.sealed_queries import (
     secrets,
     vault,
 )
+from micro_projects.community.people.term_queries import RoleTerm as RoleTerm
+from micro_projects.community.people.term_queries import open_holding as open_holding
+from micro_projects.community.people.term_queries import terms_in as terms_in
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db, read_alone
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
@@ -166,14 +169,14 @@ class Holder(NamedTuple):
 
 def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Holder]:
     """Who holds roles in the place of `path` or above it, now."""
-    query, given = _holders(now.astimezone(ZONE).date(), above(path))
-    if roles:
-        query = query.where(RoleHolding.role.in_(roles))
-    return [Holder(*row) for row in db.session.execute(query, given)]
+    asked = _holders(now.astimezone(ZONE).date(), above(path), list(roles), every=not roles)
+    return [Holder(*row) for row in db.session.execute(*asked)]
 
 
 @built_once
-def _holders(today: date, paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _holders(
+    today: date, paths: Sequence[str], roles: Sequence[str], *, every: bool
+) -> Select[*tuple[Any, ...]]:
     return (
         select(
             RoleHolding.id,
@@ -187,7 +190,7 @@ def _holders(today: date, paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
         )
         .join(Person, Person.id == RoleHolding.person_id)
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(in_force(today), Place.path.in_(paths))
+        .where(in_force(today), Place.path.in_(paths), *(() if every else [RoleHolding.role.in_(roles)]))
         .order_by(RoleHolding.role, RoleHolding.id)
     )
 
@@ -200,8 +203,12 @@ def above(path: str) -> list[str]:
 
 def roll_size(place_id: int) -> int:
     """How many residents stand on a community's roll now."""
-    query = select(func.count()).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
-    return db.session.scalar(query) or 0
+    return db.session.scalar(*_select_roll_size(place_id)) or 0
+
+
+@built_once
+def _select_roll_size(place_id: int) -> Select[int]:
+    return select(func.count()).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
 
 
 def roll(place_id: int) -> Sequence[RollEntry]:
@@ -246,8 +253,12 @@ def names(person_ids: Sequence[int]) -> dict[int, str]:
     """Public names by id, one statement."""
     if not person_ids:
         return {}
-    query = select(Person.id, Person.public_name).where(Person.id.in_(set(person_ids)))
-    return {row[0]: row[1] for row in db.session.execute(query)}
+    return {row[0]: row[1] for row in db.session.execute(*_select_names(list(set(person_ids))))}
+
+
+@built_once
+def _select_names(person_ids: Sequence[int]) -> Select[int, str]:
+    return select(Person.id, Person.public_name).where(Person.id.in_(person_ids))
 
 
 def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
@@ -271,52 +282,6 @@ def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
     return [Holder(*row) for row in db.session.execute(query)]
 
 
-def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHolding | None:
-    """A term of a role in a place that runs on a day or begins after it."""
-    query = select(RoleHolding).where(
-        RoleHolding.person_id == person_id,
-        RoleHolding.role == role,
-        RoleHolding.place_id == place_id,
-        or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on),
-    )
-    return db.session.scalar(query.limit(1))
-
-
-@unpacks_until("until_on")
-class RoleTerm(NamedTuple):
-    """A term in a place as its administrator sees it, with the account."""
-
-    id: int
-    name: str
-    login: str | None
-    role: str
-    from_on: date
-    until_on: date | None
-    token: str = ""
-
-
-def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
-    """Terms in a place itself that run or are to come."""
-    today = now.astimezone(ZONE).date()
-    query = (
-        select(
-            RoleHolding.id,
-            Person.public_name,
-            Account.login,
-            RoleHolding.role,
-            RoleHolding.from_on,
-            RoleHolding.until_on,
-            Person.token,
-        )
-        .join(Person, Person.id == RoleHolding.person_id)
-        .outerjoin(Account, Account.person_id == Person.id)
-        .where(RoleHolding.place_id == place_id)
-        .where(or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today))
-        .order_by(RoleHolding.role, RoleHolding.id)
-    )
-    return [RoleTerm(*row) for row in db.session.execute(query)]
-
-
 def holding(holding_id: int) -> RoleHolding:
     """One term; refused (404) when there is none."""
     return found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
@@ -336,15 +301,19 @@ class Listed(NamedTuple):
 
 def listed(code: str, place_id: int) -> Listed:
     """An entry in force of a community's roll; refused (404) when there is none."""
-    query = (
+    row = db.session.execute(*_select_listed(code, place_id)).first()
+    return Listed(*found(row, NO_ENTRY))
+
+
+@built_once
+def _select_listed(code: str, place_id: int) -> Select[RollEntry, str, str, str, str]:
+    return (
         select(RollEntry, Person.public_name, Place.name, Account.login, Person.token)
         .join(Person, Person.id == RollEntry.person_id)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .outerjoin(Account, Account.person_id == RollEntry.person_id)
         .where(RollEntry.code == code, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     )
-    row = db.session.execute(query).first()
-    return Listed(*found(row, NO_ENTRY))
 
 
 class MyEntry(NamedTuple):
@@ -359,14 +328,18 @@ class MyEntry(NamedTuple):
 
 def my_entry(person_id: int) -> MyEntry | None:
     """A person's own entry in force."""
+    return MyEntry(*row) if (row := db.session.execute(*_select_my_entry(person_id)).first()) else None
+
+
+@built_once
+def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
     community, grid = another(Place, "community"), another(Place, "grid")
-    query = (
+    return (
         select(community.name, community.code, grid.name, RollEntry.household, RollEntry.added_at)
         .join(community, community.id == RollEntry.place_id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
         .where(RollEntry.person_id == person_id, RollEntry.removed_at.is_(None))
     )
-    return MyEntry(*row) if (row := db.session.execute(query).first()) else None
 
 
 def known(national_ids: Sequence[str]) -> dict[str, int]:

@@ -9,7 +9,7 @@ from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people import actions, queries, rules, term_queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import may_be_one_name
 from micro_projects.community.people.blueprint import bp
@@ -52,7 +52,7 @@ def place_roles(place: str) -> Any:
 def _page(place: Place, **forms: Any) -> str:
     blank = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
     made = {name: forms.get(name) or form(None, prefix=name) for name, form in blank.items()}
-    terms = queries.terms_in(place.id, now())
+    terms = term_queries.terms_in(place.id, now())
     made["giving"].role.choices = [
         SelectChoice("", _("请选择")),
         *(SelectChoice(role, _(name)) for role, name in rules.ROLES.items() if role not in rules.BY_SEATS),
@@ -72,7 +72,7 @@ def _page(place: Place, **forms: Any) -> str:
     )
 
 
-def _helped(place: Place, terms: list[queries.RoleTerm]) -> set[str]:
+def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
     """The tokens of those holders whom the reader may let into their account."""
     people = codes.of_tokens([one.token for one in terms])
     return {people[one] for one in codes.helped_by(me(), place.path, list(people), now())}
@@ -120,7 +120,7 @@ def _named(person_id: int, name: str) -> int:
 def end_role(place: str) -> Any:
     """End a term on a day."""
     found_place, form = _mine(place), EndRole(prefix="ending")
-    form.holding.choices = _choices(queries.terms_in(found_place.id, now()))
+    form.holding.choices = _choices(term_queries.terms_in(found_place.id, now()))
     return handle_form(
         form,
         lambda at: actions.end_role(me(), found_place, queries.holding(form.holding.data), form.on.data, at),
@@ -202,7 +202,7 @@ def reset_password(place: str) -> Any:
     return _back(found_place)
 
 
-def _choices(terms: list[queries.RoleTerm]) -> list[SelectChoice]:
+def _choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
     names = told_apart(
         [f"{_(rules.ROLES[h.role])} · {h.name}" for h in terms], [h.login or "—" for h in terms]
     )

@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from typing import cast
 
 from flask import current_app
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects.community.people.models import PersonKey, PersonSecret
 from micro_projects.community.people.vault import Vault
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 _AT_ONCE = 30_000
 """People in one statement: SQLite takes 32,766 values, PostgreSQL 65,535."""
@@ -43,10 +44,12 @@ def secret(person_id: int, kind: str) -> str | None:
 
 def has_two_step(person_id: int) -> bool:
     """Whether the account asks for a code as well as the password."""
-    query = select(PersonSecret.id).where(
-        PersonSecret.person_id == person_id, PersonSecret.kind == "two_step"
-    )
-    return db.session.scalar(query) is not None
+    return db.session.scalar(*_select_has_two_step(person_id)) is not None
+
+
+@built_once
+def _select_has_two_step(person_id: int) -> Select[int]:
+    return select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == "two_step")
 
 
 def key_of(person_id: int) -> bytes | None:

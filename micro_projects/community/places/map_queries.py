@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import lru_cache
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.places import map_rules, queries
 from micro_projects.community.places.map_drawing import Drawing, draw
@@ -16,6 +16,7 @@ from micro_projects.community.places.map_rules import Map
 from micro_projects.community.places.models import Place, PlaceMap
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.statements import built_once
 from micro_projects.web.language import language
 
 NO_MAP = Refusal("no_map", N_("本社区还没有地图。"), N_("地图由社区工作人员或管理员上传。"), 404)
@@ -54,14 +55,18 @@ class Edition:
 
 def in_force(place_id: int) -> Edition | None:
     """The map of a community, if it has one: one statement."""
-    grids = select(func.count()).where(Place.parent_id == place_id, Place.level == "grid").scalar_subquery()
-    query = select(func.max(PlaceMap.id), grids).where(PlaceMap.place_id == place_id)
-    newest, count = db.session.execute(query).one()
+    newest, count = db.session.execute(*_select_in_force(place_id)).one()
     if newest is None:
         return None
     if len(edition(newest).grids) != count:
         _edition.cache_clear()
     return edition(newest)
+
+
+@built_once
+def _select_in_force(place_id: int) -> Select[*tuple[Any, ...]]:
+    grids = select(func.count()).where(Place.parent_id == place_id, Place.level == "grid").scalar_subquery()
+    return select(func.max(PlaceMap.id), grids).where(PlaceMap.place_id == place_id)
 
 
 def learn(map_id: int, grid: str) -> None:
@@ -104,8 +109,13 @@ class Past(NamedTuple):
 
 def all_editions(place_id: int) -> Sequence[Past]:
     """Every edition, the newest first."""
+    return [Past(*row) for row in db.session.execute(*_select_all_editions(place_id))]
+
+
+@built_once
+def _select_all_editions(place_id: int) -> Select[int, datetime]:
     query = select(PlaceMap.edition, PlaceMap.at).where(PlaceMap.place_id == place_id)
-    return [Past(*row) for row in db.session.execute(query.order_by(PlaceMap.edition.desc()).limit(50))]
+    return query.order_by(PlaceMap.edition.desc()).limit(50)
 
 
 def written(place_id: int) -> str | None:

@@ -6,9 +6,9 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import and_, case, func, select
+from sqlalchemy import Select, and_, case, func, select
 
 from micro_projects.deliberation.conduct.actions import month_of
 from micro_projects.deliberation.conduct.models import (
@@ -20,7 +20,7 @@ from micro_projects.deliberation.conduct.models import (
 )
 from micro_projects.deliberation.conduct.rules import GROUNDS, HIDING
 from micro_projects.extensions import db
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 
 @dataclass
@@ -98,14 +98,20 @@ def total(by_month: dict[str, Month]) -> Month:
 
 def waiting(place_id: int, now: datetime) -> list[Waiting]:
     """Reports and appeals that are not decided, by office: one statement."""
+    return [
+        Waiting(row[0], row[1], row[2] or 0) for row in db.session.execute(*_select_waiting(place_id, now))
+    ]
+
+
+@built_once
+def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
     late = func.sum(case((WordsReview.due_at <= now, 1), else_=0))
-    query = (
+    return (
         select(WordsReview.office, func.count(), late)
         .where(WordsReview.place_id == place_id, WordsReview.state.in_(("open", "appealed")))
         .group_by(WordsReview.office)
         .order_by(WordsReview.office)
     )
-    return [Waiting(row[0], row[1], row[2] or 0) for row in db.session.execute(query)]
 
 
 def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.requirements.models import Requirement
 from micro_projects.deliberation.council.seats import jobs as seat_jobs
 from micro_projects.deliberation.council.secret_votes import keys as secret_keys
 from micro_projects.deliberation.council.secret_votes import queries as secret_queries
-from micro_projects.deliberation.council.sessions import actions, queries, rules
+from micro_projects.deliberation.council.sessions import actions, queries, requirement_queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel import kept_file
@@ -67,7 +67,7 @@ def minutes_deadline(due: Due, now: datetime) -> None:
 
 def overdue(now: datetime) -> Iterator[Due]:
     """Required sessions that were not convened in time."""
-    for requirement in queries.requirements_overdue(now):
+    for requirement in requirement_queries.requirements_overdue(now):
         assert requirement.due_at is not None
         yield Due(str(requirement.id), requirement.due_at)
 
@@ -81,7 +81,7 @@ def disclose_overdue(due: Due, now: datetime) -> None:
 
 def unsupported(now: datetime) -> Iterator[Due]:
     """Requirements that a fifth did not sign in time."""
-    for requirement in queries.requirements_open(now - rules.COLLECTING):
+    for requirement in requirement_queries.requirements_open(now - rules.COLLECTING):
         yield Due(str(requirement.id), requirement.started_at + rules.COLLECTING)
 
 

@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, ScalarSelect, Subquery, and_, exists, func, select
+from sqlalchemy import ColumnElement, ScalarSelect, Select, Subquery, and_, exists, func, select
 
 from micro_projects.disclosure.boards.models import SheetDown
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 KNOWN = 12
 """Boards offered."""
@@ -89,7 +90,12 @@ def hints(report_id: int) -> Sequence[SheetDown]:
 
 def boards(place_id: int) -> Sequence[str]:
     """The boards named in a place's earlier reports, the last used first."""
-    query = (
+    return db.session.scalars(*_select_boards(place_id)).all()
+
+
+@built_once
+def _select_boards(place_id: int) -> Select[str]:
+    return (
         select(PostingReport.board)
         .join(Notice, Notice.id == PostingReport.notice_id)
         .where(Notice.place_id == place_id)
@@ -97,4 +103,3 @@ def boards(place_id: int) -> Sequence[str]:
         .order_by(func.max(PostingReport.id).desc())
         .limit(KNOWN)
     )
-    return db.session.scalars(query).all()

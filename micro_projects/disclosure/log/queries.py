@@ -33,7 +33,12 @@ from micro_projects.statements import another, built_once
 
 def notice(code: str) -> Notice:
     """The notice of that code; refused (404) when there is none."""
-    return found(db.session.scalar(select(Notice).where(Notice.code == code)), NO_NOTICE_FOUND)
+    return found(db.session.scalar(*_select_notice(code)), NO_NOTICE_FOUND)
+
+
+@built_once
+def _select_notice(code: str) -> Select[Notice]:
+    return select(Notice).where(Notice.code == code)
 
 
 def posted(code: str) -> bool:

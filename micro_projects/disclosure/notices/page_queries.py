@@ -328,8 +328,14 @@ class LotPage(NamedTuple):
 
 def lot_page(code: str) -> LotPage:
     """The lot of that code; refused (404) when there is none."""
+    row = found(db.session.execute(*_select_lot_page(code)).first(), NO_LOT)
+    return LotPage(*row)
+
+
+@built_once
+def _select_lot_page(code: str) -> Select[Lot, Place, str, str, str]:
     first, second = another(Person, "first"), another(Person, "second")
-    query = (
+    return (
         select(Lot, Place, first.public_name, second.public_name, Objection.code)
         .join(Place, Place.id == Lot.place_id)
         .outerjoin(first, first.id == Lot.first_entered_by)
@@ -337,8 +343,6 @@ def lot_page(code: str) -> LotPage:
         .outerjoin(Objection, Objection.panel_lot_id == Lot.id)
         .where(Lot.code == code)
     )
-    row = found(db.session.execute(query).first(), NO_LOT)
-    return LotPage(*row)
 
 
 def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:

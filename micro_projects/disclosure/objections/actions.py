@@ -13,7 +13,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log import letters
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.objections import corrections, handling, queries, rules
+from micro_projects.disclosure.objections import corrections, filing_queries, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
 from micro_projects.disclosure.periods import making_up
 from micro_projects.disclosure.periods.queries import gains_days, seems_over
@@ -55,7 +55,7 @@ def file_objection(by: Actor, notice: Notice, said: Said, now: datetime) -> Obje
     """Object on the web, while the notice runs."""
     permit(by, "objection.file", notice.place_id, notice.path)
     _require_period(notice, now)
-    today = queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
+    today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
     require(today < rules.MOST_A_DAY, rules.TOO_MANY, count=today)
     standing = standing_of(by, notice, said.affected)
     return _receive(by, notice, said, by.id, by.name, "web", standing, now, now)
@@ -190,14 +190,14 @@ def _receive(
     now: datetime,
 ) -> Objection:
     about = said.subject.id if said.subject else None
-    require(about is None or queries.in_notice(notice.id, about), rules.NOT_IN_NOTICE)
+    require(about is None or filing_queries.in_notice(notice.id, about), rules.NOT_IN_NOTICE)
     if said.subject and said.subject.kind == rules.WHOLE:
         about = None
     require(standing, rules.SAY_HOW)
-    same = queries.open_of_person(notice.id, person_id, about)
+    same = filing_queries.open_of_person(notice.id, person_id, about)
     require(same is None or not same.shielded or by.id == person_id, rules.NOT_ENTERED)
     require(same is None, rules.ALREADY_OPEN, code=same.code if same else "")
-    number = queries.next_number(notice.id)
+    number = filing_queries.next_number(notice.id)
     objection = Objection(
         code=f"{notice.code}-O{number}",
         number=number,

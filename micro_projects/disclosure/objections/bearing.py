@@ -6,7 +6,19 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, case, exists, false, func, or_, select, tuple_
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Select,
+    and_,
+    case,
+    exists,
+    false,
+    func,
+    or_,
+    select,
+    tuple_,
+)
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -22,26 +34,42 @@ _UNDECIDED = Objection.state.in_(("received", "acknowledged"))
 
 def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
     """Each one's subject; all of the notice's when one is against the procedure."""
-    query = select(SubjectRow).where(SubjectRow.id.in_(_borne(objections))).order_by(SubjectRow.id)
-    return db.session.scalars(query).all()
+    named = [one.subject_id for one in objections]
+    return db.session.scalars(*_select_subjects(objections[0].notice_id, named, whole=None in named)).all()
+
+
+@built_once
+def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool) -> Select[SubjectRow]:
+    return (
+        select(SubjectRow).where(SubjectRow.id.in_(_borne(notice_id, named, whole))).order_by(SubjectRow.id)
+    )
 
 
 def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int]:
     """Those of `people` who ever acted on what one of them bears on, or decided one at an earlier level."""
+    ids, named = [one.id for one in objections], [one.subject_id for one in objections]
+    asked = _select_took_part(objections[0].notice_id, ids, named, list(people), whole=None in named)
+    return {p for p in db.session.scalars(*asked) if p is not None}
+
+
+@built_once
+def _select_took_part(
+    notice_id: int, ids: Sequence[int], named: Sequence[int | None], people: Sequence[int], *, whole: bool
+) -> CompoundSelect[int | None]:
     acted = (
         select(JournalEntry.person_id)
         .join(
             SubjectRow,
             and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
         )
-        .where(SubjectRow.id.in_(_borne(objections)), JournalEntry.person_id.in_(people))
-        .where(~_follows_from_upholding(objections[0].notice_id))
+        .where(SubjectRow.id.in_(_borne(notice_id, named, whole)), JournalEntry.person_id.in_(people))
+        .where(~_follows_from_upholding(notice_id))
     )
     decided = select(ObjectionDecision.by_id).where(
-        ObjectionDecision.objection_id.in_([one.id for one in objections]),
+        ObjectionDecision.objection_id.in_(ids),
         ObjectionDecision.by_id.in_(people),
     )
-    return {p for p in db.session.scalars(acted.union(decided)) if p is not None}
+    return acted.union(decided)
 
 
 def has_part(person_id: int) -> ColumnElement[bool]:
@@ -142,7 +170,6 @@ def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
     )
 
 
-def _borne(objections: Sequence[Objection]) -> Select[int]:
-    named = {one.subject_id for one in objections}
-    query = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == objections[0].notice_id)
-    return query if None in named else query.where(NoticeSubject.subject_id.in_(named))
+def _borne(notice_id: int, named: Sequence[int | None], whole: bool) -> Select[int]:
+    query = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == notice_id)
+    return query if whole else query.where(NoticeSubject.subject_id.in_(named))

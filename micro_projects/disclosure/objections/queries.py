@@ -7,7 +7,7 @@ from collections.abc import Set as AbstractSet
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, and_, case, exists, func, or_, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -17,6 +17,11 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
 from micro_projects.disclosure.objections import bearing
+from micro_projects.disclosure.objections.filing_queries import by_code_in_notice as by_code_in_notice
+from micro_projects.disclosure.objections.filing_queries import filed_since as filed_since
+from micro_projects.disclosure.objections.filing_queries import in_notice as in_notice
+from micro_projects.disclosure.objections.filing_queries import next_number as next_number
+from micro_projects.disclosure.objections.filing_queries import open_of_person as open_of_person
 from micro_projects.disclosure.objections.models import (
     Objection,
     ObjectionAppeal,
@@ -59,43 +64,6 @@ def notice_of(objection: Objection) -> Notice:
     return db.session.get_one(Notice, objection.notice_id)
 
 
-def next_number(notice_id: int) -> int:
-    """The how-many-eth objection to a notice the next one is, from 1."""
-    query = select(func.max(Objection.number)).where(Objection.notice_id == notice_id)
-    return (db.session.scalar(query) or 0) + 1
-
-
-def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Objection | None:
-    """The person's open objection to the same thing, if there is one."""
-    query = select(Objection).where(
-        Objection.notice_id == notice_id, Objection.person_id == person_id, Objection.state.in_(OPEN)
-    )
-    same = Objection.subject_id.is_(None) if subject_id is None else Objection.subject_id == subject_id
-    return db.session.scalar(query.where(same).limit(1))
-
-
-def in_notice(notice_id: int, subject_id: int) -> Subject | None:
-    """The subject, if the notice speaks of it."""
-    query = (
-        select(SubjectRow.kind, SubjectRow.id)
-        .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
-        .where(NoticeSubject.notice_id == notice_id, SubjectRow.id == subject_id)
-    )
-    row = db.session.execute(query).first()
-    return Subject(row[0], row[1]) if row else None
-
-
-def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
-    """The subject of that code, if the notice speaks of it."""
-    query = (
-        select(SubjectRow.kind, SubjectRow.id)
-        .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
-        .where(NoticeSubject.notice_id == notice_id, SubjectRow.code == code)
-    )
-    row = db.session.execute(query).first()
-    return Subject(row[0], row[1]) if row else None
-
-
 def against(objection: Objection) -> list[Subject]:
     """What it bears on: the one subject, or all of the notice's when it is against the procedure."""
     return [Subject(one.kind, one.id) for one in bearing.subjects([objection])]
@@ -110,17 +78,21 @@ def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
     """Officers and district officers over a place, each least busy with objections first."""
     officers = people.holders(path, now, ("officer", "district"))
     ids = {h.person_id for h in officers}
-    query = (
-        select(Objection.handler_id, func.count())
-        .where(Objection.handler_id.in_(ids), Objection.state.in_(("received", "acknowledged")))
-        .group_by(Objection.handler_id)
-    )
-    busy = {row[0]: row[1] for row in db.session.execute(query)}
+    busy = {row[0]: row[1] for row in db.session.execute(*_select_holders(list(ids)))}
 
     def of(role: str) -> list[int]:
         return sorted({h.person_id for h in officers if h.role == role}, key=lambda p: (busy.get(p, 0), p))
 
     return of("officer"), of("district")
+
+
+@built_once
+def _select_holders(ids: Sequence[int]) -> Select[int | None, int]:
+    return (
+        select(Objection.handler_id, func.count())
+        .where(Objection.handler_id.in_(ids), Objection.state.in_(("received", "acknowledged")))
+        .group_by(Objection.handler_id)
+    )
 
 
 def panel(objection: Objection) -> Sequence[ObjectionVote]:
@@ -156,17 +128,6 @@ def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
     """Objections upheld as `outcome` that bear on a subject."""
     about = or_(Objection.subject_id == subject_id, Objection.subject_id.is_(None))
     return and_(Objection.outcome == outcome, about)
-
-
-def filed_since(notice_id: int, person_id: int, since: datetime) -> int:
-    """How many objections somebody made on the web to a notice since an instant."""
-    query = select(func.count()).where(
-        Objection.notice_id == notice_id,
-        Objection.person_id == person_id,
-        Objection.channel == "web",
-        Objection.entered_at >= since,
-    )
-    return db.session.scalar(query) or 0
 
 
 def handler_of_like(objection: Objection) -> int | None:
@@ -374,12 +335,16 @@ def _on_desk(person_id: int) -> Executable:
 
 def owner_row(notice: Notice) -> SubjectRow:
     """The cycle or project a notice is filed under."""
-    query = (
+    return db.session.scalars(*_select_owner_row(notice.log_id, notice.log_index)).one()
+
+
+@built_once
+def _select_owner_row(log_id: int, log_index: int) -> Select[SubjectRow]:
+    return (
         select(SubjectRow)
         .join(LogEntry, LogEntry.subject_id == SubjectRow.id)
-        .where(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index)
+        .where(LogEntry.log_id == log_id, LogEntry.index == log_index)
     )
-    return db.session.scalars(query).one()
 
 
 def with_phone_and_name(phone: str, name: str) -> int | None:

@@ -19,7 +19,7 @@ from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import page_queries, showing
 from micro_projects.disclosure.objections import actions as objection_actions
-from micro_projects.disclosure.objections import bearing, handling
+from micro_projects.disclosure.objections import bearing, filing_queries, handling
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
@@ -131,7 +131,7 @@ def _titled(one: queries.InNotice, described: Described | None) -> str:
 def _said(form: Object, one: Notice) -> Said:
     about = None
     if form.about.data != PROCEDURE:
-        about = objection_queries.by_code_in_notice(one.id, form.about.data)
+        about = filing_queries.by_code_in_notice(one.id, form.about.data)
     return Said(about, form.text.data, form.shielded.data, form.affected.data or "")
 
 

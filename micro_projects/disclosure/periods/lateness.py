@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from sqlalchemy import or_, select
+from sqlalchemy import Select, or_, select
 
 from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
+from micro_projects.statements import built_once
 from micro_projects.web.sentence import Sentence, say
 
 KINDS = ("overdue", "_late")
@@ -21,10 +22,15 @@ DURING = N_("%(late)s（期限届满前后，系统从%(since)s起打不开。�
 def outage_before(now: datetime) -> Outage | None:
     """The longest outage that took as much of the day before `now` as counts on a notice's last day."""
     since = now - timedelta(days=1)
-    recent = db.session.scalars(select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None))))
+    recent = db.session.scalars(*_select_outage_before(since))
     taken = {one: rules.taken(one.starts_at, one.ends_at or now, since, now) for one in recent}
     outage = max(taken, key=taken.__getitem__, default=None)
     return outage if outage and taken[outage] >= rules.COUNTS_ON_LAST_DAY else None
+
+
+@built_once
+def _select_outage_before(since: datetime) -> Select[Outage]:
+    return select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None)))
 
 
 def with_outage(late: Sentence, outage: Outage | None) -> Sentence:

@@ -145,8 +145,18 @@ def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
 
 def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> list[tuple[Any, str]]:
     """Each part that redactions in these states name of a place's entries: the entry's facts (if there), its name."""
+    return [
+        (json.loads(body or b"{}"), name)
+        for body, name in db.session.execute(*_select_withheld_in(place_id, kinds, states))
+    ]
+
+
+@built_once
+def _select_withheld_in(
+    place_id: int, kinds: Sequence[str], states: Sequence[str]
+) -> Select[bytes | None, str]:
     facts = and_(ContentPart.log_id == Redaction.log_id, ContentPart.index == Redaction.index)
-    query = (
+    return (
         select(ContentPart.body, RedactionPart.name)
         .select_from(Redaction)
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
@@ -155,7 +165,6 @@ def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> l
         .where(Redaction.place_id == place_id, Redaction.state.in_(states))
         .where(LogEntry.kind.in_(kinds))
     )
-    return [(json.loads(body or b"{}"), name) for body, name in db.session.execute(query)]
 
 
 def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:

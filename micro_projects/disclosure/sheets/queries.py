@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, case, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, case, exists, func, or_, select, true
 
 from micro_projects.community.files.models import PHOTO, File
 from micro_projects.disclosure.log.models import ContentPart, Log, Notice
@@ -18,6 +18,7 @@ from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.tlog import merkle
+from micro_projects.statements import built_once
 
 
 class Signed(NamedTuple):
@@ -119,13 +120,17 @@ def _head(log_id: int, index: int, *, newest: bool) -> Signed:
 
 def forms_made(notice_id: int) -> dict[str, int]:
     """The size in bytes of each form of a notice's sheet that was made; 0 when it is not given out."""
-    query = (
+    return {row[0]: row[1] for row in db.session.execute(*_select_forms_made(notice_id))}
+
+
+@built_once
+def _select_forms_made(notice_id: int) -> Select[*tuple[Any, ...]]:
+    return (
         select(NoticeSheet.form, case((_withheld(), 0), else_=func.coalesce(func.length(NoticeSheet.pdf), 0)))
         .join(Notice, Notice.id == NoticeSheet.notice_id)
         .where(NoticeSheet.notice_id == notice_id)
         .order_by(NoticeSheet.edition)  # the newest of each form stays
     )
-    return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def _withheld() -> ColumnElement[bool]:

@@ -153,8 +153,13 @@ def checkpoint(log_id: int, size: int) -> LogCheckpoint:
 
 def covering(log_id: int, index: int) -> LogCheckpoint | None:
     """The first signed head that an entry is in."""
+    return db.session.scalar(*_select_covering(log_id, index))
+
+
+@built_once
+def _select_covering(log_id: int, index: int) -> Select[LogCheckpoint]:
     query = select(LogCheckpoint).where(LogCheckpoint.log_id == log_id, LogCheckpoint.size > index)
-    return db.session.scalar(query.order_by(LogCheckpoint.size).limit(1))
+    return query.order_by(LogCheckpoint.size).limit(1)
 
 
 def checkpoints(log_id: int) -> Sequence[LogCheckpoint]:

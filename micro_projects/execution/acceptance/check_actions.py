@@ -14,7 +14,7 @@ from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.acceptance.rules import ITEM, Look
-from micro_projects.execution.project import parties, queries, refusals, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import TO_RECTIFY, TO_REINSPECT, url
@@ -203,7 +203,7 @@ def _disclose_faults(
     project: Project, acceptance: Acceptance, failed: Sequence[CheckItem], now: datetime
 ) -> None:
     contract = parties.contract_in_force(project)
-    firm = queries.firm_person(contract.contractor_id)
+    firm = award_queries.firm_person(contract.contractor_id)
     inbox.send([firm], say(TO_RECTIFY, title=project.title), url(project), now, at_once=True)
     names = [item.text for item in failed]
     words = say(RECTIFY, code=project.code, title=project.title, count=len(names), items={"names": names})

@@ -116,8 +116,12 @@ def _turns_of(items: Sequence[int]) -> Executable:
 
 def item(acceptance_id: int, number: int) -> CheckItem:
     """One item of a list; refused (404) when there is none."""
-    query = select(CheckItem).where(CheckItem.acceptance_id == acceptance_id, CheckItem.number == number)
-    return found(db.session.scalar(query), NO_SUCH_PART)
+    return found(db.session.scalar(*_select_item(acceptance_id, number)), NO_SUCH_PART)
+
+
+@built_once
+def _select_item(acceptance_id: int, number: int) -> Select[CheckItem]:
+    return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id, CheckItem.number == number)
 
 
 def history(item_id: int) -> Sequence[Turn]:

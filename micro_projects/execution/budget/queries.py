@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import and_, case, false, func, or_, select
+from sqlalchemy import Select, and_, case, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
@@ -16,7 +16,7 @@ from micro_projects.execution.funds.top_ups.queries import STANDS
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 OF_YEAR = and_(BudgetCode.top_up_id.is_(None), BudgetCode.payment_id.is_(None))
 
@@ -58,22 +58,33 @@ class OfPayment(NamedTuple):
 
 def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
     """What finance said for it; else what it gets when it is released, and after that the grant's: one statement."""
+    row = db.session.execute(
+        *_select_of_payment(
+            project.cycle_id, project.kind, request.id, released=request.released_at is not None
+        )
+    ).first()
+    return OfPayment(codes(row[0]), ("own", "alike", "grant")[row[1]]) if row else None
+
+
+@built_once
+def _select_of_payment(
+    cycle_id: int | None, kind: str, request_id: int, *, released: bool
+) -> Select[*tuple[Any, ...]]:
     other, paid = another(Project, "other"), another(PaymentRequest, "paid")
-    rank = case((BudgetCode.payment_id == request.id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
-    alike = other.kind == project.kind if request.released_at is None else false()
+    rank = case((BudgetCode.payment_id == request_id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
+    alike = false() if released else other.kind == kind
     query = (
         select(BudgetCode, rank)
         .outerjoin(paid, paid.id == BudgetCode.payment_id)
         .outerjoin(other, other.id == paid.project_id)
         .where(
-            BudgetCode.cycle_id == project.cycle_id,
+            BudgetCode.cycle_id == cycle_id,
             BudgetCode.top_up_id.is_(None),
-            or_(BudgetCode.payment_id.is_(None), paid.id == request.id, alike),
+            or_(BudgetCode.payment_id.is_(None), paid.id == request_id, alike),
         )
         .order_by(rank, BudgetCode.id.desc())
     )
-    row = db.session.execute(query.limit(1)).first()
-    return OfPayment(codes(row[0]), ("own", "alike", "grant")[row[1]]) if row else None
+    return query.limit(1)
 
 
 def of_payments(payments: Collection[int], cycles: Collection[int]) -> dict[int | None, dict[int, Codes]]:

@@ -14,7 +14,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
-from micro_projects.execution.project import parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import award_queries, parties, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
@@ -38,9 +38,9 @@ def award_stands(project: Project, now: datetime) -> None:
     days = pack_of(project).contract_days
     waiting.meet(project, "contract", now)
     waiting.begin(project, "contract", "officer", now, due=places.due_after(now, days))
-    award = queries.award(project.id)
+    award = award_queries.award(project.id)
     if award is not None:
-        firm = queries.firm_person(award.contractor_id)
+        firm = award_queries.firm_person(award.contractor_id)
         inbox.send([firm], say(CONTRACT_READY, title=project.title), url(project), now)
 
 
@@ -49,7 +49,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     permit(by, "project.contract", project.place_id, project.path)
     parties.require_apart(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
-    award, pack = found(queries.award(project.id), refusals.NO_AWARD), pack_of(project)
+    award, pack = found(award_queries.award(project.id), refusals.NO_AWARD), pack_of(project)
     parties.require_going_on(project)
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
@@ -81,7 +81,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     _disclose(by, project, signed, parts, now)
     if signed.advance:
         words = say(MAY_ASK_ADVANCE, title=project.title, amount=signed.advance)
-        firm = queries.firm_person(signed.contractor_id)
+        firm = award_queries.firm_person(signed.contractor_id)
         inbox.send([firm], words, f"{url(project)}/payments/new", now)
     return signed
 

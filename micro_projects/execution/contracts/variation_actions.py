@@ -14,7 +14,7 @@ from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.conditions import payable
-from micro_projects.execution.project import parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.letters import NOT_POSSIBLE, NOT_VARIED, VARIED, url
@@ -300,7 +300,7 @@ def _take_effect(by: Actor, project: Project, variation: Variation, now: datetim
 
 def _rescope(project: Project, variation: Variation, now: datetime) -> None:
     """Before a contract: what was quoted for other content is void, and firms are invited as for the first time."""
-    invitation = queries.procurement(project.id)
+    invitation = award_queries.procurement(project.id)
     if variation.scope and invitation is not None and invitation.void_at is None:
         invitation.void_at, invitation.void_why = now, "rescoped"
         db.session.flush()

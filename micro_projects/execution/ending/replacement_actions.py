@@ -14,7 +14,7 @@ from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.procurement.award_actions import cancel_award
-from micro_projects.execution.project import parties, queries, refusals, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, take
 from micro_projects.execution.project.letters import (
@@ -100,12 +100,12 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
             move(milestone, MILESTONE, "drop", by=by, at=now)
     contract.ended_at, contract.ended_reason = now, made.reason
     waiting.meet_all(project, now)
-    firm = queries.firm_person(contract.contractor_id)
+    firm = award_queries.firm_person(contract.contractor_id)
     inbox.send([firm], say(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True)
     advance_actions.ask_back(project, contract, now)
     all_asked(project, contract, now)  # of an advance that came back it asks again only for what it earned
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
-    award = queries.award(project.id)
+    award = award_queries.award(project.id)
     assert award is not None
     cancel_award(by, project, award, made.reason, now)
     words = say(REPLACED, code=project.code, title=project.title, reason=made.reason_told)

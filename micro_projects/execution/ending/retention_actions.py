@@ -13,7 +13,7 @@ from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.opening_actions import tie_facts
-from micro_projects.execution.project import asked_queries, queries, refusals, waiting
+from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
@@ -111,7 +111,7 @@ def order_mending(
     journal.write(by, "project.order_mending", project.ref, now, defect=defect.id, fen=amount.fen)
     waiting.begin(project, "mend", "contractor", now, due=places.due_after(now, days), ref_id=row.id)
     page = f"{url(project)}/warranty"
-    old = queries.firm_person(contract.contractor_id)
+    old = award_queries.firm_person(contract.contractor_id)
     inbox.send([firm.person_id], say(TO_MEND, title=project.title, amount=amount), page, now, at_once=True)
     inbox.send([old], say(MENDED_BY_OTHERS, title=project.title, amount=amount), page, now)
     words = say(
@@ -143,7 +143,7 @@ def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: dateti
     journal.write(by, "project.lapse_mending", project.ref, now, defect=mending.defect_id)
     waiting.meet(project, "mend", now, mending.id)
     words = say(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
-    inbox.send([queries.firm_person(mending.contractor_id)], words, f"{url(project)}/warranty", now)
+    inbox.send([award_queries.firm_person(mending.contractor_id)], words, f"{url(project)}/warranty", now)
 
 
 def tell_due(by: Actor, project: Project, now: datetime) -> None:
@@ -153,5 +153,5 @@ def tell_due(by: Actor, project: Project, now: datetime) -> None:
     for contract in queries.contracts(project.id):
         if (left := retention_queries.left(contract, now)) > ZERO:
             words = say(MAY_ASK_RETENTION, title=project.title, amount=left)
-            firm = queries.firm_person(contract.contractor_id)
+            firm = award_queries.firm_person(contract.contractor_id)
             inbox.send([firm], words, f"{url(project)}/payments/new", now)

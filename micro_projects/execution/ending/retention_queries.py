@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from flask_babel import gettext as _
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.execution.project.models import Contract, Contractor, Mending, PaymentRequest, Project
@@ -17,6 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.statements import built_once
 
 ASKED_WITHIN = timedelta(days=90)
 """So long after it was decided a firm that mends in the contractor's place may ask to be paid."""
@@ -60,13 +61,17 @@ def defects(project: Project, days: int) -> list[Open]:
 
 def mendings(project_id: int) -> Sequence[tuple[Mending, Contractor]]:
     """What other firms mend, and who: one statement."""
-    query = (
+    return [(r[0], r[1]) for r in db.session.execute(*_select_mendings(project_id))]
+
+
+@built_once
+def _select_mendings(project_id: int) -> Select[Mending, Contractor]:
+    return (
         select(Mending, Contractor)
         .join(Contractor, Contractor.id == Mending.contractor_id)
         .where(Mending.project_id == project_id)
         .order_by(Mending.id)
     )
-    return [(r[0], r[1]) for r in db.session.execute(query)]
 
 
 def other_firms(project_id: int) -> Sequence[Contractor]:

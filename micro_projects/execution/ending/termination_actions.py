@@ -16,7 +16,15 @@ from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.procurement.tie_queries import require_untied
-from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import (
+    award_queries,
+    overdue_actions,
+    parties,
+    queries,
+    refusals,
+    rules,
+    waiting,
+)
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
@@ -99,7 +107,7 @@ def hear_firm(
     journal.write(by, "project.propose_termination", project.ref, now, fault=fault)
     if contract is not None and until is not None:
         waiting.begin(project, "hear_firm", "contractor", now, due=until)
-        firm = queries.firm_person(contract.contractor_id)
+        firm = award_queries.firm_person(contract.contractor_id)
         inbox.send([firm], say(letter, title=project.title, at=until), url(project), now)
     return made
 
@@ -148,7 +156,7 @@ def _tell_to_ask(project: Project, until: datetime, now: datetime) -> None:
     contract = queries.contract(project.id)
     if contract is not None and (left := claims.owed(contract)):
         words = say(TO_ASK_BEFORE_END, title=project.title, amount=left, at=until)
-        firm = queries.firm_person(contract.contractor_id)
+        firm = award_queries.firm_person(contract.contractor_id)
         inbox.send([firm], words, f"{url(project)}/payments/new", now)
 
 
@@ -185,7 +193,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     if reclaim:
         _ask_back(project, made, reclaim, now)
     elif contract is not None:
-        firm = queries.firm_person(contract.contractor_id)
+        firm = award_queries.firm_person(contract.contractor_id)
         inbox.send([firm], say(WORK_ENDED, title=project.title), url(project), now, at_once=True)
     db.session.flush()
     let_ask_all(project, open_, now)
@@ -219,7 +227,7 @@ def _ask_back(project: Project, made: Termination, reclaim: Money, now: datetime
     made.reclaim_due_at = now + timedelta(days=pack_of(project).pay_days)
     waiting.begin(project, "reclaim", "contractor", now, due=made.reclaim_due_at)
     contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
-    firm = queries.firm_person(contract.contractor_id)
+    firm = award_queries.firm_person(contract.contractor_id)
     words = say(TO_PAY_BACK, title=project.title, amount=reclaim, at=made.reclaim_due_at)
     inbox.send([firm], words, url(project), now)
 

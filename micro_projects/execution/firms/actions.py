@@ -11,7 +11,7 @@ from micro_projects.community.people import alike
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import rules as firm_rules
 from micro_projects.execution.firms.rules import Said
-from micro_projects.execution.project import queries, refusals
+from micro_projects.execution.project import award_queries, refusals
 from micro_projects.execution.project.models import Contractor, FirmMark
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -26,7 +26,7 @@ def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
     require(firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
     taken = db.session.scalar(select(Contractor.person_id).where(Contractor.credit_code == said.credit_code))
     require(taken in (None, by.id), refusals.CODE_TAKEN)
-    firm = queries.contractor_of(by.id)
+    firm = award_queries.contractor_of(by.id)
     if firm is None:
         firm = Contractor(person_id=by.id, registered_at=now)
         db.session.add(firm)

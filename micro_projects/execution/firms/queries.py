@@ -22,7 +22,7 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
-from micro_projects.statements import fixed
+from micro_projects.statements import built_once, fixed
 
 HOLDERS = "firm_holders"
 
@@ -52,10 +52,14 @@ def has_quoted(contractor_id: int) -> bool:
 
 def suspended_until(contractor_id: int, now: datetime) -> datetime | None:
     """Until when a firm is not to quote; None when it may."""
-    query = select(func.max(Suspension.ends_at)).where(
+    return db.session.scalar(*_select_suspended_until(contractor_id, now))
+
+
+@built_once
+def _select_suspended_until(contractor_id: int, now: datetime) -> Select[datetime | None]:
+    return select(func.max(Suspension.ends_at)).where(
         Suspension.contractor_id == contractor_id, Suspension.state == "imposed", Suspension.ends_at > now
     )
-    return db.session.scalar(query)
 
 
 def select_suspended(now: datetime) -> Select[int]:
@@ -106,7 +110,12 @@ def of_notice(notice_id: int) -> Suspension | None:
 
 def suspensions(contractor_id: int) -> Sequence[tuple[Suspension, Project, Notice]]:
     """All of a firm's, newest first, with the project and the notice."""
-    query = (
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_select_suspensions(contractor_id))]
+
+
+@built_once
+def _select_suspensions(contractor_id: int) -> Select[Suspension, Project, Notice]:
+    return (
         select(Suspension, Project, Notice)
         .join(Project, Project.id == Suspension.project_id)
         .join(Notice, Notice.id == Suspension.notice_id)
@@ -114,7 +123,6 @@ def suspensions(contractor_id: int) -> Sequence[tuple[Suspension, Project, Notic
         .order_by(Suspension.id.desc())
         .limit(20)
     )
-    return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
 def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[Contractor, datetime | None]]:

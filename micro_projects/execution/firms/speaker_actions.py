@@ -15,7 +15,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor, SpeakerChange
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
-from micro_projects.execution.project import asked_queries, parties, queries, refusals
+from micro_projects.execution.project import asked_queries, award_queries, parties, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, found, require
@@ -153,7 +153,7 @@ def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> Non
     require(by.id != new_id and not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
     new = people.actor(new_id, now)
     require(new is not None and "contractor" in new.roles, NOT_A_CONTRACTOR)
-    require(queries.contractor_of(new_id) is None, SPEAKS_ALREADY)
+    require(award_queries.contractor_of(new_id) is None, SPEAKS_ALREADY)
     for project in firm_queries.works_in(firm.id):
         with_part = asked_queries.proposers(project) | parties.supervisors(project)
         require(new_id not in with_part, HAS_A_PART, title=project.title)
@@ -163,7 +163,9 @@ def _compared_anew(firm: Contractor, now: datetime) -> list[dict[str, Any]]:
     """Its ties to people, kept wherever it has or may get a project: who is tied does not award, check or pay."""
     ties = []
     for project, invitation in firm_queries.compared_in(firm.id):
-        ties += note_ties(project, invitation, [one for _, one in queries.quotations(invitation.id)], now)
+        ties += note_ties(
+            project, invitation, [one for _, one in award_queries.quotations(invitation.id)], now
+        )
     return tie_facts(list(dict.fromkeys(ties)), [firm])
 
 

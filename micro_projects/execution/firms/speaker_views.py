@@ -11,7 +11,7 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.procurement import tie_queries
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.forms import NameSpeaker
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -25,7 +25,7 @@ from micro_projects.web.refusals import lines, words
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> Any:
     """Who it is; an officer names another, finance sees whom."""
-    firm, form, by = queries.contractor(credit_code), NameSpeaker(), me()
+    firm, form, by = award_queries.contractor(credit_code), NameSpeaker(), me()
 
     def page(refused: Refused | None) -> str:
         change = firm_queries.open_change(firm.id)
@@ -64,7 +64,9 @@ def speaker(credit_code: str) -> Any:
 def confirm_speaker(credit_code: str) -> Any:
     """From now on the other person speaks for it."""
     with publish() as at:
-        speaker_actions.confirm(me(), queries.contractor(credit_code), request.form.get("change", 0, int), at)
+        speaker_actions.confirm(
+            me(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
+        )
     return redirect(url_for("projects.speaker", credit_code=credit_code), 303)
 
 
@@ -73,5 +75,7 @@ def confirm_speaker(credit_code: str) -> Any:
 def decline_speaker(credit_code: str) -> Any:
     """All stays as it was."""
     with act() as at:
-        speaker_actions.decline(me(), queries.contractor(credit_code), request.form.get("change", 0, int), at)
+        speaker_actions.decline(
+            me(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
+        )
     return redirect(url_for("projects.speaker", credit_code=credit_code), 303)

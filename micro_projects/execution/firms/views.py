@@ -12,7 +12,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import records as firm_records
 from micro_projects.execution.firms import rules as firm_rules
 from micro_projects.execution.procurement import pages as procurement_pages
-from micro_projects.execution.project import page_queries, queries
+from micro_projects.execution.project import award_queries, page_queries
 from micro_projects.execution.project.forms import RegisterContractor
 from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel import text
@@ -27,7 +27,7 @@ from micro_projects.web.refusals import lines
 @allow("project.register_contractor")
 def register_contractor() -> Any:
     """A contractor's own firm."""
-    firm = queries.contractor_of(me().id)
+    firm = award_queries.contractor_of(me().id)
     form = RegisterContractor(data=firm_queries.known(firm) if firm else None)
     return handle_form(
         form,
@@ -63,7 +63,7 @@ def contractors() -> Any:
 @allow("project.read")
 def contractor(credit_code: str) -> Any:
     """A firm: how it has done, whether it may quote, what it was contracted for."""
-    firm = queries.contractor(credit_code)
+    firm = award_queries.contractor(credit_code)
     rows = page_queries.of_contractor(firm.id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row[1].id)
     by = me_or_none()

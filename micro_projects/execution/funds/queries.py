@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Exists, Select, func, literal, or_, select, union_all
+from sqlalchemy import ColumnElement, Exists, Nullable, Select, func, literal, or_, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -51,17 +51,21 @@ def _balance(owner_id: int, kind: str) -> Select[Money]:
 
 def allowance_left(cycle_id: int) -> Money:
     """How much projects may still take beyond the adopted round's budget, as it froze that."""
-    allowed = (
+    row = db.session.execute(*_select_allowance_left(cycle_id)).first()
+    if row is None or not row[1]:
+        return ZERO
+    return Money(row[0].fen * row[1] // 10_000) - overshot(cycle_id)
+
+
+@built_once
+def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
+    return (
         select(Round.budget, Round.overshoot)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .where(SubjectRow.cycle_id == cycle_id, Round.state == "adopted")
         .order_by(Round.id.desc())
         .limit(1)
     )
-    row = db.session.execute(allowed).first()
-    if row is None or not row[1]:
-        return ZERO
-    return Money(row[0].fen * row[1] // 10_000) - overshot(cycle_id)
 
 
 def overshot(cycle_id: int) -> Money:
@@ -72,8 +76,12 @@ def overshot(cycle_id: int) -> Money:
 
 def balances(owner_id: int) -> dict[str, Money]:
     """What each account of a cycle (its own only) or of a project holds."""
-    query = select(LedgerAccount.kind, LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id)
-    return {row[0]: row[1] for row in db.session.execute(query)}
+    return {row[0]: row[1] for row in db.session.execute(*_select_balances(owner_id))}
+
+
+@built_once
+def _select_balances(owner_id: int) -> Select[str, Money]:
+    return select(LedgerAccount.kind, LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id)
 
 
 def balances_by_kind(cycle_id: int) -> dict[str, Money]:
@@ -208,12 +216,12 @@ def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 
 
 @built_once
-def _months(now: datetime) -> Select[int, datetime, datetime]:
+def _months(now: datetime) -> Select[int, datetime | None, datetime]:
     first, last = (
         select(end(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
         for end in (func.min, func.max)
     )
-    return select(Cycle.id, first, last).order_by(Cycle.id)
+    return select(Cycle.id, Nullable(first), last).order_by(Cycle.id)
 
 
 class Rest(NamedTuple):

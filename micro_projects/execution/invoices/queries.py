@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -20,6 +20,7 @@ from micro_projects.execution.project.models import (
     Project,
 )
 from micro_projects.extensions import db
+from micro_projects.statements import built_once
 
 
 class Known(NamedTuple):
@@ -31,14 +32,18 @@ class Known(NamedTuple):
 
 def of(request: PaymentRequest) -> Known:
     """One statement."""
-    query = (
+    return Known(*db.session.execute(*_select_of(request.id)).one())
+
+
+@built_once
+def _select_of(request_id: int) -> Select[Invoice, File]:
+    return (
         select(Invoice, File)
         .select_from(PaymentRequest)
         .outerjoin(Invoice, Invoice.payment_id == PaymentRequest.id)
         .outerjoin(File, File.id == PaymentRequest.file_id)
-        .where(PaymentRequest.id == request.id)
+        .where(PaymentRequest.id == request_id)
     )
-    return Known(*db.session.execute(query).one())
 
 
 def firm(request: PaymentRequest) -> Contractor:

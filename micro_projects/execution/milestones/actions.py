@@ -16,7 +16,7 @@ from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.report import Month, report
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.project import parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
@@ -128,7 +128,7 @@ def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
     amount = payment_conditions.payable_now(project, milestone, now)
     if amount > ZERO:
         words = say(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
-        firm = queries.firm_person(db.session.get_one(Contract, milestone.contract_id).contractor_id)
+        firm = award_queries.firm_person(db.session.get_one(Contract, milestone.contract_id).contractor_id)
         inbox.send([firm], words, f"{url(project)}/payments/new", now)
 
 
@@ -162,7 +162,7 @@ def _return(
         title=milestone.title,
     )
     words = say(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
-    firm = queries.firm_person(parties.contract_in_force(project).contractor_id)
+    firm = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
     inbox.send([firm], words, url(project), now)
     words = say(NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason)
     disclose(project, "milestone_returned", words, now, {"milestone": milestone.number})

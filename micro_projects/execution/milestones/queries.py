@@ -101,6 +101,11 @@ def _checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
 
 def handed_in(milestone_id: int) -> int:
     """How often one of its number was handed in, under any contract of the project: a look is at the newest."""
+    return db.session.scalar(*_select_handed_in(milestone_id)) or 0
+
+
+@built_once
+def _select_handed_in(milestone_id: int) -> Select[int]:
     this = another(Milestone, "this")
     query = (
         select(func.count())
@@ -108,22 +113,27 @@ def handed_in(milestone_id: int) -> int:
         .join(Milestone, (Milestone.project_id == this.project_id) & (Milestone.number == this.number))
         .join(Evidence, Evidence.milestone_id == Milestone.id)
     )
-    return db.session.scalar(query.where(this.id == milestone_id)) or 0
+    return query.where(this.id == milestone_id)
 
 
 def fingerprints(milestone_id: int) -> dict[str, list[str]]:
     """The SHA-256 of what was handed in last, photos and documents apart: for the log."""
+    files = db.session.scalars(*_select_fingerprints(milestone_id)).all()
+    return {
+        "documents": [f.sha256.hex() for f in files if not f.is_photo],
+        "photos": [f.sha256.hex() for f in files if f.is_photo],
+    }
+
+
+@built_once
+def _select_fingerprints(milestone_id: int) -> Select[File]:
     last = select(func.max(Evidence.id)).where(Evidence.milestone_id == milestone_id).scalar_subquery()
     query = (
         select(File)
         .join(EvidenceFile, EvidenceFile.file_id == File.id)
         .where(EvidenceFile.evidence_id == last)
     )
-    files = db.session.scalars(query.order_by(File.id)).all()
-    return {
-        "documents": [f.sha256.hex() for f in files if not f.is_photo],
-        "photos": [f.sha256.hex() for f in files if f.is_photo],
-    }
+    return query.order_by(File.id)
 
 
 class Use(NamedTuple):
@@ -140,20 +150,24 @@ def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
     photos = [one.file for one in attached if one.file.is_photo]
     if not photos:
         return {}
-    query = (
+    firsts: dict[bytes, tuple[int, Use]] = {}
+    for row in db.session.execute(*_select_used_before([photo.sha256 for photo in photos])):
+        firsts.setdefault(row[1], (row[0], Use(*row[2:])))
+    known = ((photo.id, firsts.get(photo.sha256)) for photo in photos)
+    return {file_id: first[1] for file_id, first in known if first and first[0] != file_id}
+
+
+@built_once
+def _select_used_before(hashes: Sequence[bytes]) -> Select[int, bytes, str, str, int, str]:
+    return (
         select(File.id, File.sha256, SubjectRow.code, Project.title, Milestone.number, Milestone.title)
         .join(EvidenceFile, EvidenceFile.file_id == File.id)
         .join(Milestone, Milestone.id == EvidenceFile.milestone_id)
         .join(Project, Project.id == Milestone.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(File.sha256.in_({photo.sha256 for photo in photos}), EvidenceFile.evidence_id.is_not(None))
+        .where(File.sha256.in_(hashes), EvidenceFile.evidence_id.is_not(None))
         .order_by(EvidenceFile.evidence_id, File.id)
     )
-    firsts: dict[bytes, tuple[int, Use]] = {}
-    for row in db.session.execute(query):
-        firsts.setdefault(row[1], (row[0], Use(*row[2:])))
-    known = ((photo.id, firsts.get(photo.sha256)) for photo in photos)
-    return {file_id: first[1] for file_id, first in known if first and first[0] != file_id}
 
 
 def first_with(project_id: int, number: int, token: str) -> Milestone | None:

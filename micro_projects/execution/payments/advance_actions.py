@@ -9,7 +9,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.procurement.tie_queries import is_tied, require_untied
-from micro_projects.execution.project import queries, refusals, rules, waiting
+from micro_projects.execution.project import award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.letters import TO_PAY_BACK_REPLACED, url
 from micro_projects.execution.project.models import AdvanceOwed, Contract, Project
@@ -86,7 +86,7 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
     )
     waiting.begin(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
     words = say(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
-    inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)
+    inbox.send([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
 
 
 def record_advance(by: Actor, project: Project, now: datetime, contract_id: int | None = None) -> None:
@@ -134,4 +134,4 @@ def owe_again(contract_id: int, now: datetime) -> None:
     db.session.flush()
     waiting.ask_for_another(project, "reclaim", "contractor", now, contract.id)
     words = say(OWED_STILL, title=project.title, amount=unearned(contract))
-    inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)
+    inbox.send([award_queries.firm_person(contract.contractor_id)], words, url(project), now)

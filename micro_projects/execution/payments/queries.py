@@ -30,6 +30,7 @@ from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 
@@ -103,8 +104,13 @@ def reversed_before(request: PaymentRequest) -> Sequence[int]:
 
 def reversal(request_id: int) -> Reversal | None:
     """The newest reversal of a payment."""
+    return db.session.scalar(*_select_reversal(request_id))
+
+
+@built_once
+def _select_reversal(request_id: int) -> Select[Reversal]:
     query = select(Reversal).where(Reversal.request_id == request_id)
-    return db.session.scalar(query.order_by(Reversal.id.desc()).limit(1))
+    return query.order_by(Reversal.id.desc()).limit(1)
 
 
 def advance_reversing(contract_id: int) -> bool:
@@ -189,7 +195,12 @@ def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -
 
 def tied_to_payee(request_id: int) -> set[int]:
     """Who was found tied to the firm that asks, where that was replaced; else nobody."""
-    return set(db.session.scalars(select_tied_to_payee(request_id)))
+    return set(db.session.scalars(*_select_tied_to_payee(request_id)))
+
+
+@built_once
+def _select_tied_to_payee(request_id: int) -> Select[Any]:
+    return select_tied_to_payee(request_id)
 
 
 def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:

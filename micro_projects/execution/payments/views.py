@@ -18,7 +18,15 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
-from micro_projects.execution.project import page_queries, parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import (
+    award_queries,
+    page_queries,
+    parties,
+    queries,
+    refusals,
+    rules,
+    waiting,
+)
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
@@ -147,7 +155,7 @@ def _conditions(project: Project, request: PaymentRequest) -> list[dict[str, Any
 def request_payment(code: str) -> Any:
     """Ask to be paid."""
     project = queries.project(code)
-    firm = queries.contractor_of(me().id)
+    firm = award_queries.contractor_of(me().id)
     signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
     mendings = retention_queries.of_firm(project.id, firm.id) if firm else []
     payable = [*_under_each(project, signed), *_for_mending(project, mendings)]

@@ -17,7 +17,7 @@ from micro_projects.execution.procurement import keys, sealing
 from micro_projects.execution.procurement.models import ProcurementFile
 from micro_projects.execution.procurement.queries import open_at, papers_of, papers_that_hold, rescoped_since
 from micro_projects.execution.procurement.receipt import Quoted
-from micro_projects.execution.project import asked_queries, queries, refusals, rules, waiting
+from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
@@ -63,9 +63,9 @@ def reinvite(
     """Invite once more: too few, too dear, or the award did not stand. Papers hold on, unless the content changed."""
     permit(by, "project.reinvite", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
-    require(queries.award(project.id) is None, refusals.AWARD_STANDS)
+    require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    before = queries.procurement(project.id)
+    before = award_queries.procurement(project.id)
     require(before is None or before.opened_at is not None, refusals.NOT_OPENED)
     require(may_reinvite(before), refusals.ALREADY_REINVITED)
     waiting.meet(project, "award", now)
@@ -95,7 +95,7 @@ def cut_short(invitation: Procurement) -> bool:
 
 def _counts_for_nothing(invitation: Procurement) -> bool:
     """It or its award fell, or it asked one firm where the money asks for several: the next is a first one."""
-    if invitation.void_at is not None or queries.was_awarded(invitation.id):
+    if invitation.void_at is not None or award_queries.was_awarded(invitation.id):
         return True
     return invitation.method == "single" and method(queries.by_id(invitation.project_id)) == "several"
 
@@ -212,7 +212,7 @@ def quote(
     brings no quotation back that was replaced or withdrawn since.
     """
     firm, invitation = require_can_quote(by, project, amount, days, now)
-    quotation = queries.own_quotation(invitation.id, firm.id)
+    quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(instead in (None, quotation.receipt if quotation else ""), refusals.QUOTED_MEANWHILE)
     said = Quoted(project.code, invitation.number, firm.credit_code, amount.fen, days, text, sealing.salt())
     if quotation is None:
@@ -235,7 +235,7 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     """A firm takes its own back before the opening: nothing of it stays but that it was there."""
     permit(by, "project.quote", project.place_id, project.path)
     invitation, firm = _running(project, now, refusals.WITHDRAWING_OVER), firm_of(by)
-    quotation = queries.own_quotation(invitation.id, firm.id)
+    quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(quotation is not None and quotation.sealed is not None, refusals.NOT_QUOTED)
     assert quotation is not None
     quotation.sealed, quotation.withdrawn_at = None, now
@@ -244,7 +244,7 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _running(project: Project, now: datetime, over: Refusal = refusals.QUOTING_OVER) -> Procurement:
-    invitation = found(queries.procurement(project.id), refusals.NO_SUCH_PART)
+    invitation = found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at
     require(in_time, over, at=invitation.opens_at)
     return invitation

@@ -16,7 +16,7 @@ from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.actions import cut_short, require_not_suspended
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.procurement.rules import Tie
-from micro_projects.execution.project import asked_queries, queries, refusals, rules, waiting
+from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.letters import AWARDED, NOT_AWARDED, url
@@ -41,12 +41,12 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     """The officer chooses a quotation; the choice goes on notice (E1), with what ties the firm to whom."""
     permit(by, "project.award", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
-    require(queries.award(project.id) is None, refusals.AWARD_STANDS)
+    require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    invitation = found(queries.procurement(project.id), refusals.NO_SUCH_PART)
+    invitation = found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is not None, refusals.NOT_OPENED)
     require(invitation.void_at is None, refusals.INVITATION_VOID)
-    quoted = queries.quotations(invitation.id)
+    quoted = award_queries.quotations(invitation.id)
     require(quoted, refusals.NO_QUOTATION)
     chosen = next((row for row in quoted if row[1].id == contractor_id), None)
     quotation, firm = found(chosen, refusals.NO_QUOTATION)
@@ -140,7 +140,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     """
     if project.state != "terminated" and queries.contract(project.id) is not None:
         return
-    made, over = queries.award(project.id), project.state == "terminated"
+    made, over = award_queries.award(project.id), project.state == "terminated"
     if made is None or not is_of_the_last(notice, project):
         invitation = _standing_invitation(project, notice)
         if outcome != "procedure" or invitation is None:
@@ -152,7 +152,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     quotation = db.session.get_one(Quotation, made.quotation_id)
     invitation = db.session.get_one(Procurement, quotation.procurement_id)
     if outcome == "fact":
-        quoted = queries.quotations(invitation.id)
+        quoted = award_queries.quotations(invitation.id)
         ties = note_ties(project, invitation, [firm for _, firm in quoted], now)
         waiting.meet(project, "contract", now)
         _post_award(by, project, made, quoted, ties, now, notice)
@@ -167,7 +167,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
 def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
     """The contract is to be signed and the firm is suspended: its award falls, in public. Whether it did."""
     permit(by, "project.drop_award", project.place_id, project.path)
-    made = queries.award(project.id) if project.state == "procuring" else None
+    made = award_queries.award(project.id) if project.state == "procuring" else None
     if made is None or firm_queries.suspended_until(made.contractor_id, now) is None:
         return False
     firm = db.session.get_one(Contractor, made.contractor_id)
@@ -180,7 +180,7 @@ def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
 
 def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:
     """The invitation that a notice's award came from, while one is still chosen from its quotations."""
-    last = queries.procurement(project.id)
+    last = award_queries.procurement(project.id)
     if project.state != "procuring" or last is None or last.void_at is not None:
         return None
     return last if last.opened_at is not None and last.opened_at <= notice.posted_at else None

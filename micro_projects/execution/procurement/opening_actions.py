@@ -15,7 +15,7 @@ from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.procurement.rules import Tie
-from micro_projects.execution.project import queries, refusals, waiting
+from micro_projects.execution.project import award_queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.models import BidderTie, Contractor, Procurement, Project, Quotation
@@ -36,7 +36,7 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     """All at once, not before the time named in the invitation; if one cannot be read, none is."""
     permit(by, "project.open_quotations", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
-    invitation = found(queries.procurement(project.id), refusals.NO_SUCH_PART)
+    invitation = found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)
     require(now >= invitation.opens_at, refusals.NOT_YET_OPEN, at=invitation.opens_at)
     quoted = procurement_queries.sealed(invitation.id)

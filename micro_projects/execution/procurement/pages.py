@@ -11,7 +11,7 @@ from micro_projects.execution.firms import records as firm_records
 from micro_projects.execution.firms.rules import NEW, Record
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
-from micro_projects.execution.project import queries
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.models import BidderTie, Contractor, Procurement, Quotation
 from micro_projects.kernel.money import ZERO, Money
 
@@ -53,7 +53,7 @@ class Comparison:
 def comparison(invitation: Procurement | None) -> Comparison:
     """An invitation's opened quotations, lowest first: five statements, however many there are; two more when it is
     not the first."""
-    quoted = queries.quotations(invitation.id) if invitation and invitation.opened_at else []
+    quoted = award_queries.quotations(invitation.id) if invitation and invitation.opened_at else []
     if not quoted or invitation is None:
         return Comparison([], 0, [])
     ties = procurement_queries.ties(invitation.id)

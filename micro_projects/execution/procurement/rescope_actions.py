@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.project import queries, refusals
+from micro_projects.execution.project import award_queries, queries, refusals
 from micro_projects.execution.project.machine import VARIATION
 from micro_projects.execution.project.models import Project, Variation
 from micro_projects.kernel.actor import Actor
@@ -18,8 +18,8 @@ def rescope(by: Actor, project: Project, amount: Money, scope: bool, reason: str
     """Propose it once quotations were opened and nobody is awarded; it goes the way of a variation."""
     permit(by, "project.rescope", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
-    require(queries.award(project.id) is None, refusals.AWARD_STANDS)
-    invitation = queries.procurement(project.id)
+    require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
+    invitation = award_queries.procurement(project.id)
     require(invitation is None or invitation.opened_at is not None, refusals.NOT_OPENED)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     require(amount or scope, refusals.NOTHING_VARIED)

@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.recusals.interest_models import Interes
 from micro_projects.deliberation.council.sessions import queries as council
 from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
-from micro_projects.execution.project import parties, queries, refusals
+from micro_projects.execution.project import award_queries, parties, queries, refusals
 from micro_projects.execution.project.models import (
     Award,
     BidderTie,
@@ -107,7 +107,7 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
     """Who is tied to the firm that asks: to one that mends as it is now, to a replaced one as was found."""
     if request.mending_id is None:
         return tied_to_payee(request.id)
-    firm = queries.contractor(request.invoice_issuer)
+    firm = award_queries.contractor(request.invoice_issuer)
     return {tie.person for tie in with_overseers(project, firm, now) if tie.person is not None}
 
 
@@ -204,7 +204,7 @@ def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection
 
 def tied_to_winner(project_id: int, person_ids: Collection[int], now: datetime) -> set[int]:
     """Those of them who are tied to the firm that has a project's award, as it is now."""
-    award = queries.award(project_id) if person_ids else None
+    award = award_queries.award(project_id) if person_ids else None
     if award is None:
         return set()
     firm = db.session.get_one(Contractor, award.contractor_id)

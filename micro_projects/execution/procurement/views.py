@@ -20,7 +20,7 @@ from micro_projects.execution.procurement import pages as procurement_pages
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
 from micro_projects.execution.procurement import rules as procurement_rules
-from micro_projects.execution.project import asked_queries, page_queries, queries, refusals
+from micro_projects.execution.project import asked_queries, award_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
@@ -103,7 +103,7 @@ def procure(code: str) -> Any:
 
 def _invitation(project: Project) -> Invite:
     """Begins with what firms were asked before, else with what the residents resolved."""
-    before, pack = queries.procurement(project.id), pack_of(project)
+    before, pack = award_queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
     text = or_blank(before.text_told if before else told_text(resolved).wish if resolved else "")
     if before is None and procurement_actions.method(project) == "single":
@@ -129,7 +129,7 @@ def reinvite(code: str) -> Any:
     """Invite once more."""
     project = queries.project(code)
     form = _invitation(project)
-    before = queries.procurement(project.id)
+    before = award_queries.procurement(project.id)
     kept = procurement_queries.papers_that_hold(before)
     lede = _("家数不足或报价太高时，可以再邀请一次；第二次有一家以上就可以写明理由确定。")
     if before is not None and procurement_actions.cut_short(before):
@@ -159,7 +159,7 @@ def quote(code: str) -> Any:
     project, form, by = queries.project(code), Quote(), me()
     require(may(by, "project.quote", project.place_id, project.path), NOT_ALLOWED)
     require(project.state == "procuring", WRONG_STATE)
-    invitation, firm = queries.procurement(project.id), queries.contractor_of(by.id)
+    invitation, firm = award_queries.procurement(project.id), award_queries.contractor_of(by.id)
     own = procurement_queries.of_bidder(by, invitation)
     shows(_which(invitation))
     known: dict[str, Any] = {
@@ -188,7 +188,7 @@ def quote(code: str) -> Any:
             procurement_actions.require_can_quote(by, project, amount, days, now())
             return _look_through(known, amount, own)
         with act() as at:
-            require_unchanged(_which(queries.procurement(project.id)))
+            require_unchanged(_which(award_queries.procurement(project.id)))
             sealed = procurement_actions.quote(by, project, amount, days, text, at, request.form[SEEN])
     except Refused as refused:
         return page(lines(refused)), refused.refusal.status
@@ -248,9 +248,9 @@ def open_quotations(code: str) -> Any:
 def award(code: str) -> Any:
     """Choose one of the opened quotations."""
     project, form = queries.project(code), AwardForm()
-    invitation = queries.procurement(project.id)
+    invitation = award_queries.procurement(project.id)
     opened = invitation is not None and invitation.opened_at is not None
-    quoted = queries.quotations(invitation.id) if invitation and opened else []
+    quoted = award_queries.quotations(invitation.id) if invitation and opened else []
     form.contractor.choices = choices(quoted)
     require(not opened or quoted, refusals.NO_QUOTATION)
     return answer(

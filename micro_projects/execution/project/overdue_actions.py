@@ -15,7 +15,7 @@ from micro_projects.execution import clock_queries
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
-from micro_projects.execution.project import parties, queries, rules, waiting
+from micro_projects.execution.project import award_queries, parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
@@ -271,12 +271,12 @@ def _left_to_ask(project: Project, contract: Contract, again: PaymentRequest | N
 def _holders(project: Project, wait: Wait, now: datetime) -> set[int]:
     holder = wait.holder
     if wait.what == "reclaim" and wait.ref_id:  # of a firm that was replaced
-        return {queries.firm_person(db.session.get_one(Contract, wait.ref_id).contractor_id)}
+        return {award_queries.firm_person(db.session.get_one(Contract, wait.ref_id).contractor_id)}
     if wait.what == "mend":
-        return {queries.firm_person(db.session.get_one(Mending, wait.ref_id).contractor_id)}
+        return {award_queries.firm_person(db.session.get_one(Mending, wait.ref_id).contractor_id)}
     if holder == "supervisor":
         return parties.supervisors(project)
     if holder == "contractor":
         contract = queries.contract(project.id)
-        return {queries.firm_person(contract.contractor_id)} if contract else set()
+        return {award_queries.firm_person(contract.contractor_id)} if contract else set()
     return {h.person_id for h in people.holders(project.path, now, OFFICES.get(holder, (holder,)))}

@@ -313,14 +313,18 @@ def _open_payments(project_id: int) -> Select[PaymentRequest]:
 
 def payment(project_id: int, number: int) -> PaymentLine:
     """One of them; refused (404) when there is none."""
+    return PaymentLine(*found(db.session.execute(*_select_payment(project_id, number)).first(), NO_SUCH_PART))
+
+
+@built_once
+def _select_payment(project_id: int, number: int) -> Any:
     until = select(Wait.due_at).where(
         Wait.project_id == project_id,
         Wait.what == "release_payment",
         Wait.ref_id == PaymentRequest.id,
         Wait.met_at.is_(None),
     )
-    query = _payments(project_id).add_columns(until.scalar_subquery()).where(PaymentRequest.number == number)
-    return PaymentLine(*found(db.session.execute(query).first(), NO_SUCH_PART))
+    return _payments(project_id).add_columns(until.scalar_subquery()).where(PaymentRequest.number == number)
 
 
 class ListLine(NamedTuple):

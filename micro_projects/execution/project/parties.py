@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from micro_projects.community.people import queries as people
-from micro_projects.execution.project import asked_queries, queries, refusals
+from micro_projects.execution.project import asked_queries, award_queries, queries, refusals
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
@@ -33,7 +33,7 @@ def require_apart(by: Actor, project: Project) -> None:
 
 def firm_of(by: Actor) -> Contractor:
     """The firm somebody speaks for."""
-    return found(queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
+    return found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
 
 
 def require_contractor(by: Actor, project: Project) -> Contract:
@@ -59,12 +59,12 @@ def is_being_replaced(ending: Termination | None) -> bool:
 def with_firm(project: Project, person_id: int) -> set[int | None]:
     """Somebody, and whoever speaks for the firm under contract."""
     contract = queries.contract(project.id)
-    return {person_id, queries.firm_person(contract.contractor_id)} if contract else {person_id}
+    return {person_id, award_queries.firm_person(contract.contractor_id)} if contract else {person_id}
 
 
 def payee(request: PaymentRequest) -> int:
     """Who speaks now for the firm that asked: whoever wrote the request may have left."""
-    return queries.contractor(request.invoice_issuer).person_id
+    return award_queries.contractor(request.invoice_issuer).person_id
 
 
 def contract_in_force(project: Project) -> Contract:

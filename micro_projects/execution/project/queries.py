@@ -10,26 +10,31 @@ from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.payments.not_owed import not_owed
+from micro_projects.execution.project.award_queries import award as award
+from micro_projects.execution.project.award_queries import contractor as contractor
+from micro_projects.execution.project.award_queries import contractor_of as contractor_of
+from micro_projects.execution.project.award_queries import firm_person as firm_person
+from micro_projects.execution.project.award_queries import own_quotation as own_quotation
+from micro_projects.execution.project.award_queries import procurement as procurement
+from micro_projects.execution.project.award_queries import quotations as quotations
+from micro_projects.execution.project.award_queries import was_awarded as was_awarded
 from micro_projects.execution.project.models import (
     Acceptance,
-    Award,
     CheckItem,
     Contract,
-    Contractor,
     Evidence,
     Milestone,
     Pause,
     PaymentRequest,
     Procurement,
     Project,
-    Quotation,
     Reversal,
     Settlement,
     Termination,
     Variation,
     Wait,
 )
-from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_FIRM, NO_SUCH_PART
+from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
@@ -56,54 +61,6 @@ def _project(code: str) -> Select[Project]:
 def by_id(project_id: int) -> Project:
     """The project of a subject's id."""
     return db.session.get_one(Project, project_id)
-
-
-# -- X3 -----------------------------------------------------------------------------------------------
-
-
-def contractor_of(person_id: int) -> Contractor | None:
-    """The firm a person speaks for."""
-    return db.session.scalar(select(Contractor).where(Contractor.person_id == person_id))
-
-
-def contractor(credit_code: str) -> Contractor:
-    """The firm of that code; refused (404) when there is none."""
-    return found(
-        db.session.scalar(select(Contractor).where(Contractor.credit_code == credit_code)), NO_SUCH_FIRM
-    )
-
-
-def procurement(project_id: int) -> Procurement | None:
-    """The newest invitation of a project."""
-    query = select(Procurement).where(Procurement.project_id == project_id)
-    return db.session.scalar(query.order_by(Procurement.number.desc()).limit(1))
-
-
-def quotations(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
-    """An invitation's opened quotations with their firms, lowest first; before the opening there is none."""
-    query = (
-        select(Quotation, Contractor)
-        .join(Contractor, Contractor.id == Quotation.contractor_id)
-        .where(Quotation.procurement_id == procurement_id, Quotation.amount.is_not(None))
-        .order_by(Quotation.amount, Quotation.id)
-    )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
-
-
-def own_quotation(procurement_id: int, contractor_id: int) -> Quotation | None:
-    """What a firm quoted."""
-    return db.session.scalar(
-        select(Quotation).where(
-            Quotation.procurement_id == procurement_id, Quotation.contractor_id == contractor_id
-        )
-    )
-
-
-def award(project_id: int) -> Award | None:
-    """The award in force."""
-    return db.session.scalar(
-        select(Award).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
-    )
 
 
 # -- X4, X5 -------------------------------------------------------------------------------------------
@@ -135,40 +92,50 @@ def contract_of(project_id: int, contractor_id: int) -> Contract | None:
     return db.session.scalar(query.order_by(Contract.id.desc()).limit(1))
 
 
-def firm_person(contractor_id: int) -> int:
-    """Who speaks for a firm."""
-    return db.session.scalars(select(Contractor.person_id).where(Contractor.id == contractor_id)).one()
-
-
 def milestones(contract_id: int) -> Sequence[Milestone]:
     """A contract's milestones in order."""
-    return db.session.scalars(
-        select(Milestone).where(Milestone.contract_id == contract_id).order_by(Milestone.number)
-    ).all()
+    return db.session.scalars(*_select_milestones(contract_id)).all()
+
+
+@built_once
+def _select_milestones(contract_id: int) -> Select[Milestone]:
+    return select(Milestone).where(Milestone.contract_id == contract_id).order_by(Milestone.number)
 
 
 def milestone(project_id: int, number: int) -> Milestone:
     """A milestone of the contract in force; refused (404) when there is none."""
-    query = (
+    return found(db.session.scalar(*_select_milestone(project_id, number)), NO_SUCH_PART)
+
+
+@built_once
+def _select_milestone(project_id: int, number: int) -> Select[Milestone]:
+    return (
         select(Milestone)
         .join(Contract, Contract.id == Milestone.contract_id)
         .where(Milestone.project_id == project_id, Milestone.number == number, Contract.ended_at.is_(None))
     )
-    return found(db.session.scalar(query), NO_SUCH_PART)
 
 
 def milestone_of(contract_id: int, number: int) -> Milestone:
     """A milestone of a contract, ended or not; refused (404) when there is none."""
-    query = select(Milestone).where(Milestone.contract_id == contract_id, Milestone.number == number)
-    return found(db.session.scalar(query), NO_SUCH_PART)
+    return found(db.session.scalar(*_select_milestone_of(contract_id, number)), NO_SUCH_PART)
+
+
+@built_once
+def _select_milestone_of(contract_id: int, number: int) -> Select[Milestone]:
+    return select(Milestone).where(Milestone.contract_id == contract_id, Milestone.number == number)
 
 
 def progress(contract_id: int) -> int:
     """Percent done: Σ weights of verified milestones."""
-    query = select(func.sum(Milestone.weight)).where(
+    return int(db.session.scalar(*_select_progress(contract_id)) or 0)
+
+
+@built_once
+def _select_progress(contract_id: int) -> Select[int]:
+    return select(func.sum(Milestone.weight)).where(
         Milestone.contract_id == contract_id, Milestone.state == "verified"
     )
-    return int(db.session.scalar(query) or 0)
 
 
 def pause(project_id: int) -> Pause | None:
@@ -179,8 +146,13 @@ def pause(project_id: int) -> Pause | None:
 
 def pauses(project_id: int) -> Sequence[Pause]:
     """Every suspension of a project, the newest first."""
+    return db.session.scalars(*_select_pauses(project_id)).all()
+
+
+@built_once
+def _select_pauses(project_id: int) -> Select[Pause]:
     query = select(Pause).where(Pause.project_id == project_id).options(undefer(Pause.resumed_reason_told))
-    return db.session.scalars(query.order_by(Pause.id.desc())).all()
+    return query.order_by(Pause.id.desc())
 
 
 # -- X6, X7 -------------------------------------------------------------------------------------------
@@ -188,9 +160,12 @@ def pauses(project_id: int) -> Sequence[Pause]:
 
 def variations(project_id: int) -> Sequence[Variation]:
     """A project's variations in order."""
-    return db.session.scalars(
-        select(Variation).where(Variation.project_id == project_id).order_by(Variation.number)
-    ).all()
+    return db.session.scalars(*_select_variations(project_id)).all()
+
+
+@built_once
+def _select_variations(project_id: int) -> Select[Variation]:
+    return select(Variation).where(Variation.project_id == project_id).order_by(Variation.number)
 
 
 def open_variation(project_id: int) -> Variation | None:
@@ -205,8 +180,13 @@ def _open_variation(project_id: int) -> Select[Variation]:
 
 def effective(contract_id: int) -> Sequence[Variation]:
     """A contract's variations in effect, in order."""
+    return db.session.scalars(*_select_effective(contract_id)).all()
+
+
+@built_once
+def _select_effective(contract_id: int) -> Select[Variation]:
     query = select(Variation).where(Variation.contract_id == contract_id, Variation.state == "effective")
-    return db.session.scalars(query.order_by(Variation.number)).all()
+    return query.order_by(Variation.number)
 
 
 def payments(project_id: int) -> Sequence[PaymentRequest]:
@@ -226,14 +206,21 @@ def payment(project_id: int, number: int) -> PaymentRequest:
 
 def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> Money:
     """What was requested and cannot be requested again, of a contract's advance or one milestone."""
+    return _money(
+        db.session.scalar(*_select_requested(contract_id, kind, milestone_id, whole=milestone_id is None))
+    )
+
+
+@built_once
+def _select_requested(contract_id: int, kind: str, milestone_id: int | None, *, whole: bool) -> Select[Money]:
     query = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
         PaymentRequest.state.not_in(VOID_PAYMENTS) | not_owed(),
     )
-    if milestone_id is not None:
+    if not whole:
         query = query.where(PaymentRequest.milestone_id == milestone_id)
-    return _money(db.session.scalar(query))
+    return query
 
 
 def paid(contract_id: int, kind: str) -> Money:
@@ -320,15 +307,22 @@ def stood_accepted(project_id: int, at: datetime) -> bool:
 
 def first_asked(project_id: int) -> datetime:
     """When acceptance was asked for the first time."""
-    query = select(func.min(Acceptance.requested_at)).where(Acceptance.project_id == project_id)
-    return db.session.scalars(query).one()
+    return db.session.scalars(*_select_first_asked(project_id)).one()
+
+
+@built_once
+def _select_first_asked(project_id: int) -> Select[datetime]:
+    return select(func.min(Acceptance.requested_at)).where(Acceptance.project_id == project_id)
 
 
 def check_items(acceptance_id: int) -> Sequence[CheckItem]:
     """An acceptance's check-list."""
-    return db.session.scalars(
-        select(CheckItem).where(CheckItem.acceptance_id == acceptance_id).order_by(CheckItem.number)
-    ).all()
+    return db.session.scalars(*_select_check_items(acceptance_id)).all()
+
+
+@built_once
+def _select_check_items(acceptance_id: int) -> Select[CheckItem]:
+    return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id).order_by(CheckItem.number)
 
 
 def last_item(acceptance_id: int) -> int:
@@ -357,12 +351,6 @@ def next_number(model: type[Procurement | PaymentRequest | Variation | Acceptanc
     """The number of a project's next part of a kind."""
     query = select(func.max(model.number)).where(model.project_id == project_id)
     return (db.session.scalar(query) or 0) + 1
-
-
-def was_awarded(procurement_id: int) -> bool:
-    """Whether an invitation led to an award, even one cancelled since."""
-    query = select(Award.id).join(Quotation, Quotation.id == Award.quotation_id)
-    return db.session.scalar(query.where(Quotation.procurement_id == procurement_id).limit(1)) is not None
 
 
 def newest_contract(project_id: int) -> Contract | None:

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import date, datetime, timedelta
+from typing import cast
 
-from sqlalchemy import select, update
+from sqlalchemy import Table, select, update
+from sqlalchemy.orm import attributes
+from sqlalchemy.sql.dml import ReturningUpdate
 
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
@@ -19,6 +22,7 @@ from micro_projects.execution.project.models import Contract, Milestone, Payment
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
+from micro_projects.statements import built_once
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 
@@ -154,11 +158,17 @@ def until(projects: Collection[Project], what: str) -> dict[int, datetime | None
 
 def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
     """It was done."""
-    db.session.execute(
-        update(Wait)
-        .where(Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at.is_(None))
-        .values(met_at=now)
-    )
+    session = db.session()
+    for key in session.scalars(*_update_met(project.id, what, ref_id, now)).all():
+        if (loaded := session.identity_map.get(session.identity_key(Wait, key))) is not None:
+            attributes.set_committed_value(loaded, "met_at", now)
+
+
+@built_once
+def _update_met(project: int, step: str, ref: int, now: datetime) -> ReturningUpdate[int]:
+    wait = cast(Table, Wait.__table__)
+    its = (wait.c.project_id == project, wait.c.what == step, wait.c.ref_id == ref, wait.c.met_at.is_(None))
+    return update(wait).where(*its).values(met_at=now).returning(wait.c.id)
 
 
 def take_up(project: Project, what: str, met_at: datetime | None, ref_id: int = 0) -> None:

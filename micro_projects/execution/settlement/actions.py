@@ -14,7 +14,7 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.conditions import unasked
-from micro_projects.execution.project import parties, queries, refusals, waiting
+from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
@@ -73,7 +73,7 @@ def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
         draft.due_at = places.due_after(now, rules.reply_days(days))
         waiting.begin(project, *rules.TURNS[draft.state], now, due=draft.due_at)
     if draft.state in rules.SILENT:
-        firm = queries.firm_person(parties.contract_in_force(project).contractor_id)
+        firm = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
         words = say(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
         inbox.send([firm], words, f"/projects/{project.code}/account", now)
     elif draft.state in rules.TURNS:
@@ -105,7 +105,7 @@ def _draft(project: Project, now: datetime) -> None:
     db.session.flush()
     waiting.begin(project, "reply_account", "contractor", now, due=due)
     waiting.begin(project, "settle", "finance", now, due=places.due_after(now, days))
-    firm = queries.firm_person(contract.contractor_id)
+    firm = award_queries.firm_person(contract.contractor_id)
     words = say(ACCOUNT_DRAFTED, title=project.title, at=due)
     inbox.send([firm], words, f"/projects/{project.code}/account", now)
     if left := unasked(project, contract, now):
@@ -296,4 +296,4 @@ def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, le
     waiting.begin(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
     if letter:
         words = say(letter, title=project.title, amount=sum_, at=due)
-        inbox.send([queries.firm_person(contract.contractor_id)], words, url(project), now)
+        inbox.send([award_queries.firm_person(contract.contractor_id)], words, url(project), now)

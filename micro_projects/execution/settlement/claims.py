@@ -7,8 +7,9 @@ neither the final account nor an end of the project or of the year waits for it 
 from __future__ import annotations
 
 from datetime import datetime, timedelta
+from typing import Any
 
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.execution.funds import queries as ledger
@@ -20,6 +21,7 @@ from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.statements import built_once
 
 
 def owed(contract: Contract) -> Money:
@@ -94,15 +96,19 @@ def asked_until(project: Project, carried_at: datetime) -> datetime:
 
 def _limits(project: Project) -> dict[int, datetime]:
     """By contract, until when something that came back may be asked for again."""
-    of = select(PaymentRequest.contract_id).where(PaymentRequest.id == Wait.ref_id).scalar_subquery()
-    query = select(Wait.what, Wait.ref_id, of, Wait.due_at).where(
-        Wait.project_id == project.id, Wait.what.in_(ASKS), Wait.met_at.is_(None), Wait.due_at.is_not(None)
-    )
     found: dict[int, datetime] = {}
-    for what, ref, contract, due in db.session.execute(query):
+    for what, ref, contract, due in db.session.execute(*_select_limits(project.id)):
         which = contract if what == "request_again" else ref
         found[which] = max(due, found.get(which, due))
     return found
+
+
+@built_once
+def _select_limits(project_id: int) -> Select[*tuple[Any, ...]]:
+    of = select(PaymentRequest.contract_id).where(PaymentRequest.id == Wait.ref_id).scalar_subquery()
+    return select(Wait.what, Wait.ref_id, of, Wait.due_at).where(
+        Wait.project_id == project_id, Wait.what.in_(ASKS), Wait.met_at.is_(None), Wait.due_at.is_not(None)
+    )
 
 
 def is_over(project: Project) -> bool:

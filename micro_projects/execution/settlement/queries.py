@@ -122,10 +122,15 @@ def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
 
 def is_accepted(project_id: int) -> bool:
     """Whether an acceptance of a project was ever confirmed."""
+    return db.session.scalar(*_select_is_accepted(project_id)) is not None
+
+
+@built_once
+def _select_is_accepted(project_id: int) -> Select[int]:
     query = select(Acceptance.id).where(
         Acceptance.project_id == project_id, Acceptance.confirmed_at.is_not(None)
     )
-    return db.session.scalar(query.limit(1)) is not None
+    return query.limit(1)
 
 
 def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Money:
@@ -291,7 +296,12 @@ def _fen(value: object) -> int:
 
 def draft(project_id: int) -> SettlementDraft | None:
     """The draft of a project's final account."""
-    return db.session.scalar(select(SettlementDraft).where(SettlementDraft.project_id == project_id))
+    return db.session.scalar(*_select_draft(project_id))
+
+
+@built_once
+def _select_draft(project_id: int) -> Select[SettlementDraft]:
+    return select(SettlementDraft).where(SettlementDraft.project_id == project_id)
 
 
 def points(draft_id: int) -> Sequence[SettlementPoint]:

@@ -13,7 +13,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
-from micro_projects.execution.project import asked_queries, parties, queries, refusals, waiting
+from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.letters import (
@@ -242,7 +242,7 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
 
 def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:
     contract = parties.contract_in_force(project)
-    firm = queries.firm_person(contract.contractor_id)
+    firm = award_queries.firm_person(contract.contractor_id)
     inbox.send([firm], say(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at), _url(project), now)
 
 

@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, found
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner, PartnerOffer
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.web.show import ZONE
 
 MOST = 200
@@ -144,14 +144,18 @@ class Standing(NamedTuple):
 
 def partners(place_id: int) -> list[Standing]:
     """Every agreement ever signed, in that order: the rota and the sums need them all. One statement."""
+    return [Standing(*row) for row in db.session.execute(*_select_partners(place_id))]
+
+
+@built_once
+def _select_partners(place_id: int) -> Select[*tuple[Any, ...]]:
     done = select(func.count()).where(Need.partner_id == Partner.id, Need.state == "confirmed")
-    query = (
+    return (
         select(Partner, done.scalar_subquery(), done.where(Need.rating == 3).scalar_subquery())
         .join(SubjectRow, SubjectRow.id == Partner.id)
         .where(SubjectRow.place_id == place_id, Partner.signed_at.is_not(None))
         .order_by(Partner.signed_at, Partner.id)
     )
-    return [Standing(*row) for row in db.session.execute(query)]
 
 
 def organisations(standings: Sequence[Standing]) -> list[Standing]:
@@ -231,13 +235,17 @@ def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list
 
 def counts(place_id: int) -> dict[str, int]:
     """How many needs stand in each state: one statement."""
-    query = (
+    return {row[0]: row[1] for row in db.session.execute(*_select_counts(place_id))}
+
+
+@built_once
+def _select_counts(place_id: int) -> Select[str, int]:
+    return (
         select(Need.state, func.count())
         .join(SubjectRow, SubjectRow.id == Need.id)
         .where(SubjectRow.place_id == place_id)
         .group_by(Need.state)
     )
-    return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def open_of(person_id: int) -> int:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from flask_babel import gettext as _
-from sqlalchemy import and_, or_, select
+from sqlalchemy import Select, and_, or_, select
 
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -14,6 +14,7 @@ from micro_projects.neighbourhood.models import Matter, MatterTurn
 from micro_projects.neighbourhood.rules import ACTS, OFFICES
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.showing import life as proposal_life
+from micro_projects.statements import built_once
 from micro_projects.web.show import moment
 
 TOLD = ("report", "answer", "deny", "confirm", "overdue", "price", "propose", "resume", "build")
@@ -49,8 +50,13 @@ def _proposed(proposal: Any) -> Iterator[dict[str, Any]]:
 
 def _turns(proposal_id: int) -> list[tuple[Matter, MatterTurn]]:
     """What was said and done about the matters before a proposal and after its project."""
+    return [(row[0], row[1]) for row in db.session.execute(*_select_turns(proposal_id))]
+
+
+@built_once
+def _select_turns(proposal_id: int) -> Select[Matter, MatterTurn]:
     project = select(Project.id).where(Project.proposal_id == proposal_id).scalar_subquery()
-    query = (
+    return (
         select(Matter, MatterTurn)
         .join(MatterTurn, MatterTurn.matter_id == Matter.id)
         .where(
@@ -62,7 +68,6 @@ def _turns(proposal_id: int) -> list[tuple[Matter, MatterTurn]]:
         .order_by(MatterTurn.id)
         .limit(MOST)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def _shown(matter: Matter, turn: MatterTurn) -> dict[str, Any]:

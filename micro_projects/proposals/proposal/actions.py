@@ -24,7 +24,7 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.points.actions import carry_point
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import letters, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
 from micro_projects.proposals.proposal.moving import is_worker, require_author, require_no_vote, take
@@ -130,7 +130,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     else:
         entry = found(queries.entry_of(by.id, proposal.place_id), rules.NOT_LISTED)
     require(entry.person_id != proposal.author_id, rules.OWN_PROPOSAL)
-    require(not queries.has_seconded(proposal.id, entry.id), rules.ALREADY_SECONDED)
+    require(not seconding_queries.has_seconded(proposal.id, entry.id), rules.ALREADY_SECONDED)
     db.session.add(Second(proposal_id=proposal.id, entry_id=entry.id, at=now))
     proposal.seconds += 1
     db.session.flush()
@@ -202,7 +202,7 @@ def carry(
     carry_point(by, old, proposal, now)
     for photo, shows in photos:
         add_photo(by, proposal, photo, shows, now)
-    entries = queries.seconding_entries(old.id, cycle.place_id)
+    entries = seconding_queries.seconding_entries(old.id, cycle.place_id)
     db.session.add_all(Second(proposal_id=proposal.id, entry_id=entry, at=now) for entry in entries)
     proposal.seconds = len(entries)
     db.session.flush()

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Select, select
 from micro_projects.community.people.household_queries import select_households as select_households
 from micro_projects.community.people.models import Person
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 
 
 def select_authors(proposal_id: Any) -> Select[int]:
@@ -19,6 +19,12 @@ def select_authors(proposal_id: Any) -> Select[int]:
     found = parts.where(part.id == proposal_id).cte(recursive=True)
     found = found.union(parts.where(part.merged_into_id == found.c.id))
     return select(found.c.author_id)
+
+
+@built_once
+def select_housemates(proposal_id: int) -> Select[int]:
+    """Who lives with an author of one proposal."""
+    return select_households(select_authors(proposal_id))
 
 
 def select_written(person_id: int | None) -> Select[int]:

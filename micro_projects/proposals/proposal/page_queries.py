@@ -39,7 +39,10 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal import deferral_queries, lost_days, owed_queries, rules
-from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
+from micro_projects.proposals.proposal.author_queries import (
+    select_housemates,
+    select_written,
+)
 from micro_projects.proposals.proposal.life import DECIDING, NOT_VOTED_ON, OFFICE, STEPS
 from micro_projects.proposals.proposal.models import (
     Decision,
@@ -106,7 +109,7 @@ def _authors(ids: Sequence[int]) -> Select[int, int]:
 
 def households(proposal_id: int) -> set[int]:
     """Who lives with one of its authors."""
-    return set(db.session.scalars(select_households(select_authors(proposal_id))))
+    return set(db.session.scalars(*select_housemates(proposal_id)))
 
 
 def apart_from(person_id: int | None) -> ColumnElement[bool]:

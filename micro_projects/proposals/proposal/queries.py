@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Executable, Exists, ScalarSelect, Select, exists, func, select
-from sqlalchemy.orm import InstrumentedAttribute
+from sqlalchemy import Executable, ScalarSelect, Select, exists, func, select
 
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
@@ -30,8 +29,12 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
     ScreeningAppeal,
-    Second,
 )
+from micro_projects.proposals.proposal.seconding_queries import has_seconded as has_seconded
+from micro_projects.proposals.proposal.seconding_queries import seconded_by as seconded_by
+from micro_projects.proposals.proposal.seconding_queries import seconders as seconders
+from micro_projects.proposals.proposal.seconding_queries import seconding as seconding
+from micro_projects.proposals.proposal.seconding_queries import seconding_entries as seconding_entries
 from micro_projects.statements import another, built_once
 
 
@@ -42,8 +45,13 @@ def by_code(code: str) -> Proposal:
 
 def find(code: str) -> Proposal | None:
     """The same, if there is one."""
+    return db.session.scalar(*_select_find(code))
+
+
+@built_once
+def _select_find(code: str) -> Select[Proposal]:
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    return db.session.scalar(query.where(SubjectRow.kind == "proposal", SubjectRow.code == code))
+    return query.where(SubjectRow.kind == "proposal", SubjectRow.code == code)
 
 
 def by_id(proposal_id: int) -> Proposal:
@@ -53,12 +61,16 @@ def by_id(proposal_id: int) -> Proposal:
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
     """What proposals are called, by code."""
-    query = (
+    return {row[0]: row[1] for row in db.session.execute(*_select_titles(codes))}
+
+
+@built_once
+def _select_titles(codes: Sequence[str]) -> Select[str, str]:
+    return (
         select(SubjectRow.code, Proposal.title)
         .join(Proposal, Proposal.id == SubjectRow.id)
         .where(SubjectRow.kind == "proposal", SubjectRow.code.in_(codes))
     )
-    return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def by_ids(ids: Sequence[int]) -> Sequence[Proposal]:
@@ -190,39 +202,6 @@ def _hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
         DisclosedText.proposal_id == proposal_id, DisclosedText.kind == kind
     )
     return query.order_by(DisclosedText.notice_id.desc()).limit(1)
-
-
-def has_seconded(proposal_id: int, entry_id: int) -> bool:
-    """Whether the resident of a roll entry seconds a proposal already."""
-    return bool(seconding(proposal_id, [entry_id]))
-
-
-def seconding(proposal_id: int, entries: Collection[int]) -> set[int]:
-    """Those of these entries whose residents second a proposal already."""
-    return set(db.session.scalars(_of_seconders(proposal_id).where(RollEntry.id.in_(entries))))
-
-
-def seconded_by(entry_id: int) -> Exists:
-    """Of a `Proposal` in a query: the resident of this entry seconds it."""
-    return _of_seconders(Proposal.id).where(RollEntry.id == entry_id).correlate(Proposal).exists()
-
-
-def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
-    """Every entry of those who second it: who left a roll and came back has several."""
-    then = another(RollEntry, "seconded_as")
-    query = select(RollEntry.id).join(then, then.person_id == RollEntry.person_id)
-    return query.join(Second, Second.entry_id == then.id).where(Second.proposal_id == proposal_id)
-
-
-def seconders(proposal_id: int) -> set[int]:
-    """The persons who second a proposal, for letters."""
-    return set(db.session.scalars(*_seconders(proposal_id)))
-
-
-@built_once
-def _seconders(proposal_id: int) -> Select[int]:
-    query = select(RollEntry.person_id).join(Second, Second.entry_id == RollEntry.id)
-    return query.where(Second.proposal_id == proposal_id)
 
 
 def entry(code: str, place_id: int) -> RollEntry:
@@ -390,9 +369,3 @@ def carry_until(place_id: Any, year: Any) -> ScalarSelect[datetime | None]:
     query = query.where(its.id == later.id, its.place_id == place_id, later.year > year)
     query = query.where(later.state.in_(("open", "ended")))
     return query.correlate_except(later, its, phase).scalar_subquery()
-
-
-def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
-    """The entries in force on the roll of those who second a proposal."""
-    query = _of_seconders(proposal_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
-    return list(dict.fromkeys(db.session.scalars(query.order_by(Second.id))))

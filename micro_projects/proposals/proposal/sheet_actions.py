@@ -10,7 +10,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import letters, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, Second
 from micro_projects.proposals.proposal.moving import is_worker, take
@@ -29,7 +29,9 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     require(entries and here, rules.NOT_LISTED)
     require(all(one.person_id != proposal.author_id for one in entries), rules.OWN_PROPOSAL)
     ids = {one.id for one in entries}
-    require(len(ids) == len(entries) and not queries.seconding(proposal.id, ids), rules.ALREADY_SECONDED)
+    require(
+        len(ids) == len(entries) and not seconding_queries.seconding(proposal.id, ids), rules.ALREADY_SECONDED
+    )
     db.session.add_all(Second(proposal_id=proposal.id, entry_id=one.id, at=now) for one in entries)
     for one in entries:
         proposal.seconds += 1

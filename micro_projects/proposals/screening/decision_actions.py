@@ -22,10 +22,17 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.proposals import due_queries
+from micro_projects.proposals import due_queries, told_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.proposal import letters, lost_days, page_queries, queries, rules
+from micro_projects.proposals.proposal import (
+    letters,
+    lost_days,
+    page_queries,
+    queries,
+    rules,
+    seconding_queries,
+)
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
@@ -58,11 +65,11 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     """P14: approve, or refuse on a named legal ground; the district only once that is overdue."""
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
-    require(due_queries.is_told(proposal.id, "D3"), NO_NOTICE)
+    require(told_queries.is_told(proposal.id, "D3"), NO_NOTICE)
     require_gate(proposal.ref, "D3", now)
     _require_not_held(proposal)
     cycle = queries.cycle_of(proposal)
-    released = due_queries.let_go(proposal.id)
+    released = told_queries.let_go(proposal.id)
     assert released is not None
     require_turn(by, proposal, places.due_after(released, cycle.pack.approval_days), now)
     _require_sound(by, proposal, ruling)
@@ -75,7 +82,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
         else (letters.APPROVED_BY_DISTRICT, letters.REFUSED_BY_DISTRICT, letters.ASK_COMES_AFTER_DISTRICT)
     )
     told = approved if ruling.approved else refused
-    letters.send([proposal.author_id, *queries.seconders(proposal.id)], told, proposal, now)
+    letters.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
     if ruling.approved:
         calls.emit("proposal_approved", "proposal", proposal, by, now)
     else:
@@ -136,7 +143,7 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     told = letters.APPROVED_BY_DISTRICT if ruling.approved else letters.REFUSED_FINALLY
-    letters.send([proposal.author_id, *queries.seconders(proposal.id)], told, proposal, now)
+    letters.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
     event = "proposal_approved" if ruling.approved else "proposal_refused"
     calls.emit(event, "proposal", proposal, by, now)
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED_FINALLY, now)

@@ -167,7 +167,12 @@ class Line(NamedTuple):
 
 def lines(evaluation_id: int) -> list[Line]:
     """Everybody who was asked, in order: one statement."""
-    return [Line(*row) for row in db.session.execute(_lines(evaluation_id))]
+    return [Line(*row) for row in db.session.execute(*_select_lines(evaluation_id))]
+
+
+@built_once
+def _select_lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
+    return _lines(evaluation_id)
 
 
 def _lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
@@ -327,10 +332,15 @@ def next_to_call(evaluation_id: int, before: datetime) -> EvaluationAsked | None
 
 def being_called(evaluation_id: int, by_id: int, since: datetime) -> EvaluationAsked | None:
     """Whom a worker was given to call, and has not noted anything of yet."""
+    return db.session.scalar(*_select_being_called(evaluation_id, by_id, since))
+
+
+@built_once
+def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Select[EvaluationAsked]:
     query = _silent(evaluation_id).where(
         EvaluationAsked.caller_id == by_id, EvaluationAsked.called_at >= since
     )
-    return db.session.scalar(query.order_by(EvaluationAsked.called_at.desc()).limit(1))
+    return query.order_by(EvaluationAsked.called_at.desc()).limit(1)
 
 
 def _silent(evaluation_id: int) -> Select[EvaluationAsked]:

@@ -163,9 +163,14 @@ class Source(NamedTuple):
 
 def source(project_id: int) -> Source:
     """What is known of a settled project: one statement."""
+    return Source(*db.session.execute(*_select_source(project_id)).one())
+
+
+@built_once
+def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, Contract, ProposalVersion]:
     first = select(func.min(Contract.id)).where(Contract.project_id == project_id).scalar_subquery()
     last = select(func.max(Acceptance.id)).where(Acceptance.project_id == project_id).scalar_subquery()
-    query = (
+    return (
         select(Project, Settlement, Acceptance, Contract, ProposalVersion)
         .join(Settlement, Settlement.project_id == Project.id)
         .join(Acceptance, Acceptance.id == last)
@@ -177,7 +182,6 @@ def source(project_id: int) -> Source:
         )
         .where(Project.id == project_id)
     )
-    return Source(*db.session.execute(query).one())
 
 
 def measured(proposal_id: int) -> rules.Measure | None:

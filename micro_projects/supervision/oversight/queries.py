@@ -132,8 +132,13 @@ def candidates(lot_id: int) -> dict[int, str]:
 
 def lots(project_id: int) -> Sequence[Lot]:
     """A project's lots for supervisors, oldest first."""
+    return db.session.scalars(*_select_lots(project_id)).all()
+
+
+@built_once
+def _select_lots(project_id: int) -> Select[Lot]:
     query = select(Lot).where(Lot.subject_id == project_id, Lot.purpose == PURPOSE)
-    return db.session.scalars(query.order_by(Lot.id)).all()
+    return query.order_by(Lot.id)
 
 
 def seats(project_id: int) -> Sequence[Supervisor]:
@@ -144,10 +149,14 @@ def seats(project_id: int) -> Sequence[Supervisor]:
 
 def serving(project_id: int) -> set[int]:
     """The supervisors of a project now."""
-    query = select(Supervisor.person_id).where(
+    return set(db.session.scalars(*_select_serving(project_id)))
+
+
+@built_once
+def _select_serving(project_id: int) -> Select[int]:
+    return select(Supervisor.person_id).where(
         Supervisor.project_id == project_id, Supervisor.state == "serving"
     )
-    return set(db.session.scalars(query))
 
 
 def may_supervise(project_id: int, person_id: int) -> bool:

@@ -176,8 +176,13 @@ class Area(NamedTuple):
 
 def areas(round_id: int) -> list[Area]:
     """Every grid of the round's roll, one statement."""
+    return [Area(*row) for row in db.session.execute(*_select_areas(round_id))]
+
+
+@built_once
+def _select_areas(round_id: int) -> Select[int | None, str, int, int, int, int]:
     grid = another(Place, "grid")
-    query = (
+    return (
         select(
             RollEntry.grid_id,
             grid.name,
@@ -192,7 +197,6 @@ def areas(round_id: int) -> list[Area]:
         .group_by(RollEntry.grid_id, grid.name)
         .order_by(RollEntry.grid_id)
     )
-    return [Area(*row) for row in db.session.execute(query)]
 
 
 class Run(NamedTuple):
@@ -205,6 +209,11 @@ class Run(NamedTuple):
 
 def runs(round_id: int) -> list[Run]:
     """The newest, and of older ones each of several letters with a code in force: newest first, one statement."""
+    return [Run(*row) for row in db.session.execute(*_select_runs(round_id))]
+
+
+@built_once
+def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
     live = (
         select(func.count())
         .where(VotingCode.run_id == CodeRun.id, VotingCode.cancelled_at.is_(None))
@@ -214,8 +223,7 @@ def runs(round_id: int) -> list[Run]:
     query = select(CodeRun, Person.public_name, live).join(Person, Person.id == CodeRun.by_id)
     last = select(func.max(CodeRun.number)).where(CodeRun.round_id == round_id).correlate(None)
     listed = or_(CodeRun.number > last.scalar_subquery() - NEWEST_RUNS, and_(CodeRun.letters > 1, live > 0))
-    query = query.where(CodeRun.round_id == round_id, listed).order_by(CodeRun.number.desc())
-    return [Run(*row) for row in db.session.execute(query)]
+    return query.where(CodeRun.round_id == round_id, listed).order_by(CodeRun.number.desc())
 
 
 def run_or_404(round_id: int, number: int) -> CodeRun:

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from sqlalchemy import Executable, and_, func, select
+from sqlalchemy import Executable, Select, and_, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person
@@ -45,10 +45,14 @@ def serial(round_id: int, digits: str) -> PaperSerial | None:
 
 def open_pass(round_id: int, person_id: int) -> PaperPass | None:
     """A worker's sitting that is not finished."""
-    query = select(PaperPass).where(
+    return db.session.scalar(*_select_open_pass(round_id, person_id))
+
+
+@built_once
+def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
+    return select(PaperPass).where(
         PaperPass.round_id == round_id, PaperPass.by_id == person_id, PaperPass.finished_at.is_(None)
     )
-    return db.session.scalar(query)
 
 
 def open_passes(round_id: int) -> int:
@@ -164,6 +168,11 @@ def progress(round_id: int) -> list[Progress]:
 
 def read_once(round_id: int) -> int:
     """How many ballots only one person has read."""
+    return db.session.scalar(*_select_read_once(round_id)) or 0
+
+
+@built_once
+def _select_read_once(round_id: int) -> Select[int]:
     once = (
         select(PaperEntry.serial)
         .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
@@ -171,7 +180,7 @@ def read_once(round_id: int) -> int:
         .having(func.count() == 1)
         .subquery()
     )
-    return db.session.scalar(select(func.count()).select_from(once)) or 0
+    return select(func.count()).select_from(once)
 
 
 class Difference(NamedTuple):

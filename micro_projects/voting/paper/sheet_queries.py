@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.identity import phone_forms
@@ -15,7 +15,7 @@ from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found
-from micro_projects.statements import another
+from micro_projects.statements import another, built_once
 from micro_projects.tables.kinds import compact
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
@@ -30,9 +30,12 @@ MOST_FOUND = 20
 
 def runs(round_id: int) -> Sequence[PaperRun]:
     """Every run of a round, in order."""
-    return db.session.scalars(
-        select(PaperRun).where(PaperRun.round_id == round_id).order_by(PaperRun.number)
-    ).all()
+    return db.session.scalars(*_select_runs(round_id)).all()
+
+
+@built_once
+def _select_runs(round_id: int) -> Select[PaperRun]:
+    return select(PaperRun).where(PaperRun.round_id == round_id).order_by(PaperRun.number)
 
 
 def run_or_404(round_id: int, number: int) -> PaperRun:
@@ -50,6 +53,12 @@ def serials(round_id: int) -> list[str]:
 def every_serial(round_id: int) -> list[str]:
     """The same with those of runs that are being printed."""
     return list(db.session.scalars(select(PaperSerial.serial).where(PaperSerial.round_id == round_id)))
+
+
+def is_any_taken(round_id: int, drawn: Sequence[str]) -> bool:
+    """Whether one of these is among `every_serial`."""
+    taken = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.serial.in_(drawn))
+    return db.session.scalar(taken.limit(1)) is not None
 
 
 def stubs(round_id: int, first: int, last: int) -> Sequence[PaperStub]:
@@ -75,16 +84,28 @@ class HolderAccount(NamedTuple):
 
 def by_run(round_id: int) -> dict[int, PaperAccount]:
     """Sums by run: one statement."""
+    return {row[0]: PaperAccount(*map(int, row[1:])) for row in db.session.execute(*_select_by_run(round_id))}
+
+
+@built_once
+def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
     query = select(PaperStub.run_id, *paper_queries.sums()).where(PaperStub.round_id == round_id)
-    return {
-        row[0]: PaperAccount(*map(int, row[1:]))
-        for row in db.session.execute(query.group_by(PaperStub.run_id))
-    }
+    return query.group_by(PaperStub.run_id)
 
 
 def by_holder(round_id: int) -> list[HolderAccount]:
     """Sums by who answers for the sheets, and which of theirs are missing: three statements."""
-    query = (
+    rows = db.session.execute(*_select_by_holder(round_id)).all()
+    out, purposes = still_out(round_id), _purposes(round_id)
+    return [
+        HolderAccount(row[1], purposes.get(row[0], ()), PaperAccount(*map(int, row[2:])), out.get(row[0], ()))
+        for row in rows
+    ]
+
+
+@built_once
+def _select_by_holder(round_id: int) -> Select[*tuple[Any, ...]]:
+    return (
         select(PaperIssue.to_id, Person.public_name, *paper_queries.sums())
         .select_from(PaperStub)
         .join(PaperIssue, PaperIssue.id == PaperStub.issue_id)
@@ -93,34 +114,37 @@ def by_holder(round_id: int) -> list[HolderAccount]:
         .group_by(PaperIssue.to_id, Person.public_name)
         .order_by(PaperIssue.to_id)
     )
-    rows = db.session.execute(query).all()
-    out, purposes = still_out(round_id), _purposes(round_id)
-    return [
-        HolderAccount(row[1], purposes.get(row[0], ()), PaperAccount(*map(int, row[2:])), out.get(row[0], ()))
-        for row in rows
-    ]
 
 
 def still_out(round_id: int) -> dict[int, tuple[int, ...]]:
     """Stubs handed out of which nobody said what became, by who answers for them."""
-    query = (
+    found_: dict[int, tuple[int, ...]] = {}
+    for holder, number in db.session.execute(*_select_still_out(round_id)):
+        found_[holder] = (*found_.get(holder, ()), number)
+    return found_
+
+
+@built_once
+def _select_still_out(round_id: int) -> Select[int, int]:
+    return (
         select(PaperIssue.to_id, PaperStub.number)
         .join(PaperIssue, PaperIssue.id == PaperStub.issue_id)
         .where(PaperStub.round_id == round_id, PaperStub.ended == "")
         .order_by(PaperStub.number)
     )
-    found_: dict[int, tuple[int, ...]] = {}
-    for holder, number in db.session.execute(query):
-        found_[holder] = (*found_.get(holder, ()), number)
-    return found_
 
 
 def _purposes(round_id: int) -> dict[int, tuple[str, ...]]:
-    query = select(PaperIssue.to_id, PaperIssue.purpose).where(PaperIssue.round_id == round_id).distinct()
     found_: dict[int, tuple[str, ...]] = {}
-    for holder, purpose in db.session.execute(query.order_by(PaperIssue.purpose)):
+    for holder, purpose in db.session.execute(*_select_purposes(round_id)):
         found_[holder] = (*found_.get(holder, ()), purpose)
     return found_
+
+
+@built_once
+def _select_purposes(round_id: int) -> Select[int, str]:
+    query = select(PaperIssue.to_id, PaperIssue.purpose).where(PaperIssue.round_id == round_id).distinct()
+    return query.order_by(PaperIssue.purpose)
 
 
 class Found(NamedTuple):

@@ -26,7 +26,7 @@ from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import STEPS, Line, differing, in_question
-from micro_projects.voting.rounds import letters, queries, rules
+from micro_projects.voting.rounds import letters, queries, rules, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.rounds.rules import MACHINE
@@ -250,7 +250,7 @@ def _witness(found: Assignment | None) -> dict[str, Any] | None:
 def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
     """The key is back for whose loss the program moved to void the round: the council has nothing to decide."""
     permit(by, "round.run", round_.place_id, round_.path)
-    request = queries.request_or_refuse(round_.id)
+    request = void_queries.request_or_refuse(round_.id)
     request.carried, request.decided_at = False, now
     journal.write(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
     reconcile_letters.void_withdrawn(round_, now)
@@ -259,7 +259,7 @@ def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
 def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference") -> VoidRequest:
     """Nothing else is left for the round: its motion to void is put on the agenda by the program."""
     permit(by, "round.run", round_.place_id, round_.path)
-    require(queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
+    require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason="", by_id=None, at=now)
     db.session.add(request)
     journal.write(by, "round.move_void", round_.ref, now, ground=request.ground)

@@ -31,7 +31,7 @@ from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import enrolment, letters, queries, rules, telling
+from micro_projects.voting.rounds import enrolment, letters, queries, rules, telling, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
@@ -146,7 +146,7 @@ def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) 
     permit(by, "round.ask_void", round_.place_id, round_.path)
     require(ground in rules.GROUNDS and ground != rules.UPHELD, rules.UNKNOWN_GROUND)
     require(round_.state in rules.RUNNING and not round_.imported, rules.ROUND_OVER)
-    require(queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
+    require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason=reason, by_id=by.id, at=now)
     db.session.add(request)
     journal.write(by, "round.ask_void", round_.ref, now, ground=ground)
@@ -165,10 +165,10 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
 def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None:
     """The council's motion to void was declared; once a result is adopted only an objection against D3 voids it."""
     require(round_.state in rules.RUNNING, rules.ROUND_OVER)
-    request = queries.open_void_request(round_.id)
+    request = void_queries.open_void_request(round_.id)
     require(request is not None, rules.UNKNOWN_GROUND)
     assert request is not None
-    second = queries.voided_before(round_.cycle_id) > 0
+    second = void_queries.voided_before(round_.cycle_id) > 0
     require(not (carried and second) or request.consented_at is not None, rules.NEEDS_CONSENT)
     request.carried, request.decided_at = carried, now
     db.session.flush()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from sqlalchemy import Select, and_, select
+from sqlalchemy import Nullable, Select, and_, select
 
 from micro_projects.community.files.rules import WITHHELD
 from micro_projects.disclosure.log.models import ContentPart, Notice, NoticeSubject
@@ -36,10 +36,10 @@ def of(round_: Round) -> Noticed:
 
 
 @built_once
-def _of(round_id: int) -> Select[Notice, str, Outage]:
+def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
     of_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
     return (
-        select(Notice, ContentPart.name, Outage)
+        select(Notice, Nullable(ContentPart.name), Nullable(Outage))
         .select_from(Notice)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .outerjoin(ContentPart, and_(of_entry, ContentPart.body.is_(None)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import (
     ColumnElement,
@@ -55,7 +55,12 @@ from micro_projects.voting.rounds.models import (
     Tally,
     VoidRequest,
 )
-from micro_projects.voting.rounds.rules import COUNTED, NO_ROUND, NO_VOID_REQUEST, RUNNING
+from micro_projects.voting.rounds.rules import CHANNELS, COUNTED, NO_ROUND, RUNNING
+from micro_projects.voting.rounds.void_queries import needs_consent as needs_consent
+from micro_projects.voting.rounds.void_queries import open_void_request as open_void_request
+from micro_projects.voting.rounds.void_queries import request_or_refuse as request_or_refuse
+from micro_projects.voting.rounds.void_queries import void_requests as void_requests
+from micro_projects.voting.rounds.void_queries import voided_before as voided_before
 
 __all__ = ["NOBODY", "Casting", "Mine", "casting_of", "mine", "mine_of", "mine_of_each", "terms", "voter_of"]
 
@@ -114,8 +119,13 @@ def without_notice(*states: str) -> Sequence[Round]:
 
 def of_cycle(cycle_id: int) -> Sequence[Round]:
     """A cycle's rounds, oldest first."""
+    return db.session.scalars(*_select_of_cycle(cycle_id)).all()
+
+
+@built_once
+def _select_of_cycle(cycle_id: int) -> Select[Round]:
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
-    return db.session.scalars(query.where(SubjectRow.cycle_id == cycle_id).order_by(Round.number)).all()
+    return query.where(SubjectRow.cycle_id == cycle_id).order_by(Round.number)
 
 
 def of_place(place_id: int, *states: str) -> Sequence[Round]:
@@ -155,19 +165,26 @@ def place_of(round_: Round) -> Place:
 
 def projects(round_id: int) -> Sequence[RoundProject]:
     """What is on the ballot, in the frozen order."""
+    return db.session.scalars(*_select_projects(round_id)).all()
+
+
+@built_once
+def _select_projects(round_id: int) -> Select[RoundProject]:
     query = select(RoundProject).where(RoundProject.round_id == round_id)
-    return db.session.scalars(query.order_by(RoundProject.place)).all()
+    return query.order_by(RoundProject.place)
 
 
 def turnout(round_id: int) -> dict[str, int]:
     """How many have voted, by channel. Public at any time; a choice is not in it."""
-    return {row[0]: row[1] for row in db.session.execute(*_turnout(round_id))}
+    counted = db.session.execute(*_turnout(round_id)).one()._asdict()
+    return {channel: voted for channel, voted in counted.items() if voted}
 
 
 @built_once
 def _turnout(round_id: int) -> Executable:
-    query = select(RollMark.channel, func.count()).where(RollMark.round_id == round_id)
-    return query.group_by(RollMark.channel)
+    """Not grouped: for that SQLite sorts all the marks."""
+    each = (func.count().filter(RollMark.channel == one).label(one) for one in sorted(CHANNELS))
+    return select(*each).where(RollMark.round_id == round_id)
 
 
 def proposals_of(round_id: int) -> Sequence[Proposal]:
@@ -258,6 +275,12 @@ def half_imported(place_id: int, digest: bytes) -> Round | None:
 
 def resolved(proposal_id: int) -> tuple[RoundProject, Allocation] | None:
     """How a proposal stood on the ballot of the counted or adopted round, newest first."""
+    row = db.session.execute(*_select_resolved(proposal_id)).first()
+    return (row[0], row[1]) if row else None
+
+
+@built_once
+def _select_resolved(proposal_id: int) -> Select[RoundProject, Allocation]:
     query = (
         select(RoundProject, Allocation)
         .join(Round, Round.id == RoundProject.round_id)
@@ -265,8 +288,7 @@ def resolved(proposal_id: int) -> tuple[RoundProject, Allocation] | None:
         .where(RoundProject.proposal_id == proposal_id, Round.state.in_(COUNTED))
         .order_by(Round.id.desc())
     )
-    row = db.session.execute(query.limit(1)).first()
-    return (row[0], row[1]) if row else None
+    return query.limit(1)
 
 
 def on_ballot_of(proposal_id: int) -> tuple[Line, Round] | None:
@@ -302,51 +324,22 @@ def _notice_of(round_id: int) -> Select[Notice]:
 
 def noticed_by(proposal_id: int, notice_id: int) -> int | None:
     """The round that a D3 about a proposal speaks of: the newest whose result was posted by then."""
-    query = (
+    return db.session.scalar(*_select_noticed_by(proposal_id, notice_id))
+
+
+@built_once
+def _select_noticed_by(proposal_id: int, notice_id: int) -> Select[int]:
+    return (
         select(func.max(RoundProject.round_id))
         .join(NoticeSubject, NoticeSubject.subject_id == RoundProject.round_id)
         .where(RoundProject.proposal_id == proposal_id, NoticeSubject.notice_id <= notice_id)
     )
-    return db.session.scalar(query)
 
 
 def tie_lot(round_id: int) -> Lot | None:
     """The lot between equals, if one was needed."""
     query = select(Lot).where(Lot.subject_id == round_id, Lot.subject_kind == "round", Lot.purpose == "tie")
     return db.session.scalar(query.order_by(Lot.id.desc()).limit(1))
-
-
-def open_void_request(round_id: int) -> VoidRequest | None:
-    """The motion to void that waits for the council, if there is one."""
-    query = select(VoidRequest).where(VoidRequest.round_id == round_id, VoidRequest.carried.is_(None))
-    return db.session.scalar(query.order_by(VoidRequest.id).limit(1))
-
-
-def request_or_refuse(round_id: int) -> VoidRequest:
-    """The motion to void that waits; refused when there is none."""
-    return found(open_void_request(round_id), NO_VOID_REQUEST)
-
-
-def voided_before(cycle_id: int | None) -> int:
-    """How many rounds of a cycle were voided."""
-    query = select(func.count()).select_from(Round).join(SubjectRow, SubjectRow.id == Round.id)
-    return db.session.scalar(query.where(SubjectRow.cycle_id == cycle_id, Round.state == "void")) or 0
-
-
-def needs_consent(round_: Round, request: VoidRequest) -> bool:
-    """Whether a motion waits for the district before it goes to the council: it would be a cycle's second void."""
-    return request.consented_at is None and voided_before(round_.cycle_id) > 0
-
-
-def void_requests(place_id: int) -> Sequence[tuple[VoidRequest, Round]]:
-    """Motions to void that wait, with their round, while it is neither adopted nor void."""
-    query = (
-        select(VoidRequest, Round)
-        .join(Round, Round.id == VoidRequest.round_id)
-        .join(SubjectRow, SubjectRow.id == Round.id)
-        .where(SubjectRow.place_id == place_id, VoidRequest.carried.is_(None), Round.state.in_(RUNNING))
-    )
-    return [(row[0], row[1]) for row in db.session.execute(query.order_by(VoidRequest.id))]
 
 
 def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
@@ -386,6 +379,12 @@ def for_desk(
 
 def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
     """Of these roll entries: whose vote, or whose household's, is there already, and who is not on the round's roll."""
+    waiting = db.session.scalars(*_select_need_not_vote(round_id, entries))
+    return set(entries) - set(waiting)
+
+
+@built_once
+def _select_need_not_vote(round_id: int, entries: Sequence[int]) -> Select[*tuple[Any, ...]]:
     own = select(RoundVoter.entry_id, RoundVoter.entry_id.label("voter")).where(
         RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries)
     )
@@ -393,5 +392,4 @@ def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
         RoundMember.round_id == round_id, RoundMember.entry_id.in_(entries)
     )
     may = union_all(own, members).subquery()
-    waiting = db.session.scalars(select(may.c.entry_id).where(channel_of(round_id, may.c.voter).is_(None)))
-    return set(entries) - set(waiting)
+    return select(may.c.entry_id).where(channel_of(round_id, may.c.voter).is_(None))

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from flask import current_app
 from sqlalchemy import ColumnElement, and_, case, func, or_, select, union
-from sqlalchemy.orm import InstrumentedAttribute, aliased
+from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import rules
@@ -20,6 +20,7 @@ from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.statements import another
 from micro_projects.web.show import ZONE
 
 
@@ -191,7 +192,7 @@ def _can_reach(now: datetime) -> ColumnElement[bool]:
 
 def _undelivered(now: datetime) -> ColumnElement[bool]:
     """A message with a code did not reach this person lately."""
-    other = aliased(Activation)
+    other = another(Activation, "undelivered")
     query = select(other.id).where(other.person_id == Person.id, other.undelivered_at > now - LIFE)
     return query.exists()
 

@@ -24,7 +24,7 @@ from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.recusals.actions import find_all_recusals
 from micro_projects.deliberation.council.seats import member_queries
-from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions import queries, requirement_queries, rules
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED, TOPIC, new_item, url
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.facts.own_parts import said
@@ -94,7 +94,7 @@ def convene(
     """
     permit(by, "session.convene", place.id, place.path)
     board = committee_limits.meeting(place, starts_at.astimezone(ZONE).date()) if committee else None
-    required = [] if board else queries.unmet(place.id)
+    required = [] if board else requirement_queries.unmet(place.id)
     form = "committee" if board else "council"
     _may_convene(by, place, form, third=third, overdue=any(r.overdue_at for r in required))
     pack = cycles.pack_of(place.id)

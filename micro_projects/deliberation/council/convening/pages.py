@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.observers import queries as observer_qu
 from micro_projects.deliberation.council.requirements.models import Requirement
 from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
 from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions import queries, wording
+from micro_projects.deliberation.council.sessions import queries, requirement_queries, wording
 from micro_projects.deliberation.council.sessions.forms import (
     Counter,
     MoveSession,
@@ -48,8 +48,12 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
     """The list, with what members and residents require, and the form somebody is filling in."""
     rows = queries.sessions(community.id, after_id(), SIZE + 1)
     who = me_or_none()
-    waiting = {line[0].by: line for line in queries.requirements(community.id)}
-    mine = queries.signed_by(who.person_id, [line[0].id for line in waiting.values()]) if who else set()
+    waiting = {line[0].by: line for line in requirement_queries.requirements(community.id)}
+    mine = (
+        requirement_queries.signed_by(who.person_id, [line[0].id for line in waiting.values()])
+        if who
+        else set()
+    )
     worker = bool(who and who.holds(frozenset({"worker"}), community.path))
     can = {
         MEMBERS: bool(who and who.holds(frozenset({"council_member"}), community.path)),

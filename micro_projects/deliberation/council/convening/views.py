@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.convening import queries as convening_q
 from micro_projects.deliberation.council.convening import rules as convening_rules
 from micro_projects.deliberation.council.convening import supplement as convening_supplement
 from micro_projects.deliberation.council.convening.actions import DueMotion
-from micro_projects.deliberation.council.sessions import queries, wording
+from micro_projects.deliberation.council.sessions import queries, requirement_queries, wording
 from micro_projects.deliberation.council.sessions.forms import Convene, Supplement
 from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.disclosure.redactions.telling import WITHHELD
@@ -70,7 +70,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
     meets = board is not None and bool(form.committee.data)
     due = convening_actions.waiting(community.id, board if meets else None, now())
-    required = [] if meets else queries.unmet(community.id)
+    required = [] if meets else requirement_queries.unmet(community.id)
     left, earliest = [], days_ahead(now(), pack.convene_days)
     if not meets and form.topics.data is None and request.method != "POST":
         listed = {WITHHELD, *(one.topic for one in required)}

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, or_, select
+from sqlalchemy import NotNullable, Select, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person
@@ -159,10 +159,10 @@ def by_the_office(item_ids: Sequence[int]) -> list[tuple[int, int]]:
 
 
 @built_once
-def _by_the_office(item_ids: Sequence[int]) -> Select[int, int | None]:
+def _by_the_office(item_ids: Sequence[int]) -> Select[int, int]:
     before = aliased(AgendaItem)
     return (
-        select(AgendaItem.id, Motion.target_id)
+        select(AgendaItem.id, NotNullable(Motion.target_id))
         .join(before, (before.subject_id == AgendaItem.subject_id) & (before.purpose == AgendaItem.purpose))
         .join(Motion, Motion.item_id == before.id)
         .where(AgendaItem.id.in_(item_ids), Motion.kind == "recuse", Motion.state == "granted")

@@ -14,7 +14,7 @@ from micro_projects.deliberation.council import letters, refusals
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
-from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions import queries, requirement_queries, rules
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.extensions import db
@@ -43,7 +43,7 @@ def start(
     permit(by, "requirement.start", place.id, place.path)
     require(who in requirement_rules.BY, refusals.WRONG_CHOICE)
     require(topic, refusals.EMPTY_TEXT)
-    there = queries.requirement(place.id, who)
+    there = requirement_queries.requirement(place.id, who)
     require(there is None or there[0].state != "open", refusals.ONE_AT_A_TIME)
     pack = cycles.pack_of(place.id)
     members = len(queries.members(place.id, now.astimezone(ZONE).date()))
@@ -72,7 +72,7 @@ def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str 
     permit(by, "requirement.sign", requirement.place_id, requirement.path)
     require(requirement.state == "open", refusals.NO_REQUIREMENT)
     person = _signer(by, requirement, entry_code)
-    require(not queries.has_signed(requirement.id, person), refusals.ALREADY_SIGNED)
+    require(not requirement_queries.has_signed(requirement.id, person), refusals.ALREADY_SIGNED)
     db.session.add(
         RequirementSignature(requirement_id=requirement.id, person_id=person, at=now, entered_by=by.id)
     )
@@ -82,7 +82,7 @@ def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str 
     journal.write(
         by, "requirement.sign", None, now, on_behalf_of=behalf, place=where, requirement=requirement.id
     )
-    signed = queries.signatures(requirement.id)
+    signed = requirement_queries.signatures(requirement.id)
     if signed >= requirement.needed:
         _reach(by, requirement, signed, now)
 
@@ -129,7 +129,9 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
         by, "requirement.overdue", None, now, place=requirement.place_id, requirement=requirement.id
     )
     told = say(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
-    _disclose(requirement, "session.requirement_overdue", told, now, queries.signatures(requirement.id))
+    _disclose(
+        requirement, "session.requirement_overdue", told, now, requirement_queries.signatures(requirement.id)
+    )
 
 
 def lapse(by: Actor, requirement: Requirement, now: datetime) -> None:

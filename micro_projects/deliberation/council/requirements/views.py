@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import sessions_page
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
-from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions import requirement_queries
 from micro_projects.deliberation.council.sessions.forms import Counter, Topic
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
@@ -47,7 +47,7 @@ def sign_requirement(place: str) -> Any:
     by = form.by.data or requirement_rules.MEMBERS
 
     def sign(at: datetime) -> None:
-        waiting = found(queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
+        waiting = found(requirement_queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
         require_unchanged(waiting[0].id)
         requirement_actions.sign(me(), waiting[0], at, entry_code=form.whom())
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, exists, select
+from sqlalchemy import Executable, Select, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.committee import queries as committee_queries
@@ -66,7 +66,12 @@ class Aside(NamedTuple):
 
 def next_aside(place_id: int, person_id: int) -> list[Aside]:
     """From which items of the sessions still to be held somebody stands aside: one statement."""
-    query = (
+    return [Aside(*row) for row in db.session.execute(*_select_next_aside(place_id, person_id))]
+
+
+@built_once
+def _select_next_aside(place_id: int, person_id: int) -> Select[str, datetime, int, str, str, str, str]:
+    return (
         select(
             SubjectRow.code,
             CouncilSession.starts_at,
@@ -86,7 +91,6 @@ def next_aside(place_id: int, person_id: int) -> list[Aside]:
         )
         .order_by(CouncilSession.starts_at, AgendaItem.number)
     )
-    return [Aside(*row) for row in db.session.execute(query)]
 
 
 def challenged(person_id: int) -> list[tuple[str, int, datetime]]:

@@ -27,12 +27,17 @@ from micro_projects.statements import built_once, in_or_below
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
     """A council's seats on a day, by number."""
+    return db.session.scalars(*_select_seats(place_id, on)).all()
+
+
+@built_once
+def _select_seats(place_id: int, on: date) -> Select[CouncilSeat]:
     query = select(CouncilSeat).where(
         CouncilSeat.place_id == place_id,
         CouncilSeat.from_on <= on,
         or_(CouncilSeat.until_on.is_(None), CouncilSeat.until_on > on),
     )
-    return db.session.scalars(query.order_by(CouncilSeat.number)).all()
+    return query.order_by(CouncilSeat.number)
 
 
 def seat(place_id: int, number: int) -> CouncilSeat:

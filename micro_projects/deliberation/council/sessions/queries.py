@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
@@ -16,7 +16,6 @@ from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.minutes.models import Minutes, Suggestion
 from micro_projects.deliberation.council.refusals import NO_ITEM, NO_SESSION
-from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions import statements
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
@@ -26,13 +25,26 @@ from micro_projects.deliberation.council.sessions.models import (
     Motion,
     QuorumCheck,
 )
+from micro_projects.deliberation.council.sessions.requirement_queries import has_signed as has_signed
+from micro_projects.deliberation.council.sessions.requirement_queries import is_unmet as is_unmet
+from micro_projects.deliberation.council.sessions.requirement_queries import requirement as requirement
+from micro_projects.deliberation.council.sessions.requirement_queries import requirements as requirements
+from micro_projects.deliberation.council.sessions.requirement_queries import (
+    requirements_open as requirements_open,
+)
+from micro_projects.deliberation.council.sessions.requirement_queries import (
+    requirements_overdue as requirements_overdue,
+)
+from micro_projects.deliberation.council.sessions.requirement_queries import signatures as signatures
+from micro_projects.deliberation.council.sessions.requirement_queries import signed_by as signed_by
+from micro_projects.deliberation.council.sessions.requirement_queries import unmet as unmet
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import told_apart
-from micro_projects.statements import built_once, fixed
+from micro_projects.statements import built_once
 from micro_projects.web.show import ZONE
 
 LIVE = ("convened", "checking_in", "open")
@@ -202,9 +214,14 @@ class Correction(NamedTuple):
 
 def suggestions(session_id: int) -> list[Correction]:
     """Every correction asked for, in order."""
-    query = select(Suggestion, Person.public_name).join(Person, Person.id == Suggestion.by_id)
-    rows = db.session.execute(query.where(Suggestion.session_id == session_id).order_by(Suggestion.number))
+    rows = db.session.execute(*_select_suggestions(session_id))
     return [Correction(row, row.by_name or name) for row, name in rows]
+
+
+@built_once
+def _select_suggestions(session_id: int) -> Select[Suggestion, str]:
+    query = select(Suggestion, Person.public_name).join(Person, Person.id == Suggestion.by_id)
+    return query.where(Suggestion.session_id == session_id).order_by(Suggestion.number)
 
 
 class SignLine(NamedTuple):
@@ -221,62 +238,6 @@ class SignLine(NamedTuple):
 def sign_lines(session_id: int) -> list[SignLine]:
     """Every signer of every round, with their newest signature: one statement."""
     return [SignLine(*row) for row in db.session.execute(*statements.sign_lines(session_id))]
-
-
-def requirements(place_id: int) -> list[tuple[Requirement, int]]:
-    """Of members and of residents, the newest requirement that is open or must be met, with its signatures."""
-    signed = (
-        select(func.count())
-        .where(RequirementSignature.requirement_id == Requirement.id)
-        .correlate(Requirement)
-        .scalar_subquery()
-    )
-    query = select(Requirement, signed).where(
-        Requirement.place_id == place_id, Requirement.state.in_(("open", "reached"))
-    )
-    newest: dict[str, tuple[Requirement, int]] = {}
-    for row in db.session.execute(query.order_by(Requirement.id.desc())):
-        newest.setdefault(row[0].by, (row[0], row[1]))
-    return [newest[by] for by in sorted(newest)]
-
-
-def requirement(place_id: int, by: str = "members") -> tuple[Requirement, int] | None:
-    """The one of `requirements` that members, or residents, ask for."""
-    return next((line for line in requirements(place_id) if line[0].by == by), None)
-
-
-def unmet(place_id: int) -> Sequence[Requirement]:
-    """Requirements enough have signed that no session answers yet."""
-    query = select(Requirement).where(Requirement.place_id == place_id, is_unmet())
-    return db.session.scalars(query.order_by(Requirement.id)).all()
-
-
-def is_unmet() -> ColumnElement[bool]:
-    """The same as a condition: a session that did not take place answers none."""
-    not_held = select(CouncilSession.id).where(
-        CouncilSession.id == Requirement.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
-    )
-    return (Requirement.state == "reached") | not_held.exists()
-
-
-def has_signed(requirement_id: int, person_id: int) -> bool:
-    """Whether somebody signed a requirement."""
-    return db.session.get(RequirementSignature, (requirement_id, person_id)) is not None
-
-
-def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]:
-    """Which of the requirements somebody signed."""
-    query = select(RequirementSignature.requirement_id).where(
-        RequirementSignature.person_id == person_id,
-        RequirementSignature.requirement_id.in_(requirement_ids),
-    )
-    return set(db.session.scalars(query)) if requirement_ids else set()
-
-
-def signatures(requirement_id: int) -> int:
-    """How many signed a requirement."""
-    query = select(func.count()).where(RequirementSignature.requirement_id == requirement_id)
-    return db.session.scalar(query) or 0
 
 
 def passed_on(place_id: int) -> Sequence[tuple[Motion, str]]:
@@ -338,20 +299,6 @@ def minutes_due(now: datetime) -> Sequence[Minutes]:
     """Minutes not standing whose deadline has passed."""
     query = select(Minutes).where(Minutes.stood_at.is_(None), Minutes.due_at <= now)
     return db.session.scalars(query.order_by(Minutes.due_at)).all()
-
-
-def requirements_overdue(now: datetime) -> Sequence[Requirement]:
-    """Requirements reached, not met by their deadline, and not yet disclosed as overdue."""
-    query = select(Requirement).where(
-        Requirement.state == fixed("reached"), Requirement.due_at <= now, Requirement.overdue_at.is_(None)
-    )
-    return db.session.scalars(query.order_by(Requirement.due_at)).all()
-
-
-def requirements_open(before: datetime) -> Sequence[Requirement]:
-    """Requirements still collecting signatures that were started before an instant."""
-    query = select(Requirement).where(Requirement.state == fixed("open"), Requirement.started_at <= before)
-    return db.session.scalars(query.order_by(Requirement.id)).all()
 
 
 def version(code: str) -> str:

@@ -236,6 +236,14 @@ def shown(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
 
     As (stance, text), oldest first: one statement.
     """
+    kept: dict[int, list[tuple[str, str]]] = {one: [] for one in ids}
+    for proposal_id, stance, text in db.session.execute(*_select_shown(ids, most)):
+        kept[proposal_id].append((stance, text))
+    return kept
+
+
+@built_once
+def _select_shown(ids: Sequence[int], most: int) -> Select[int, str, str]:
     rank = func.row_number().over(partition_by=Comment.proposal_id, order_by=Comment.id.desc())
     inner = (
         select(Comment.id, rank.label("rank"))
@@ -243,14 +251,10 @@ def shown(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
         .where(Comment.parent_id.is_(None), Comment.id.not_in(conduct.hidden_ids("comment")))
         .subquery()
     )
-    query = (
+    return (
         select(Comment.proposal_id, Comment.stance, CommentText.text)
         .join(inner, inner.c.id == Comment.id)
         .join(CommentText, CommentText.comment_id == Comment.id)
         .where(inner.c.rank <= most, CommentText.number == _newest_number())
         .order_by(Comment.id)
     )
-    kept: dict[int, list[tuple[str, str]]] = {one: [] for one in ids}
-    for proposal_id, stance, text in db.session.execute(query):
-        kept[proposal_id].append((stance, text))
-    return kept

@@ -107,9 +107,14 @@ def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
 
 def question(token: str) -> tuple[Question, Proposal]:
     """The question of an address, with its proposal; refused (404) when there is none."""
-    query = select(Question, Proposal).join(Proposal, Proposal.id == Question.proposal_id)
-    row = found(db.session.execute(query.where(Question.token == token)).first(), NO_QUESTION)
+    row = found(db.session.execute(*_select_question(token)).first(), NO_QUESTION)
     return row[0], row[1]
+
+
+@built_once
+def _select_question(token: str) -> Select[Question, Proposal]:
+    query = select(Question, Proposal).join(Proposal, Proposal.id == Question.proposal_id)
+    return query.where(Question.token == token)
 
 
 def by_id(question_id: int) -> tuple[Question, Proposal]:

@@ -18,7 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import actions as proposal_actions
-from micro_projects.proposals.proposal import disclosure_actions
+from micro_projects.proposals.proposal import disclosure_actions, seconding_queries
 from micro_projects.proposals.proposal import letters as proposal_letters
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -160,8 +160,8 @@ def _fresh(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
 
 def _join_seconds(survivor: Proposal, merged: Sequence[Proposal], now: datetime) -> None:
     """Who seconded a proposal that is merged seconds the joint one: once each, its author left out."""
-    entries = {e for p in merged for e in proposals.seconding_entries(p.id, survivor.place_id)}
-    entries -= set(proposals.seconding_entries(survivor.id, survivor.place_id))
+    entries = {e for p in merged for e in seconding_queries.seconding_entries(p.id, survivor.place_id)}
+    entries -= set(seconding_queries.seconding_entries(survivor.id, survivor.place_id))
     own = proposals.entry_of(survivor.author_id, survivor.place_id)
     entries -= {own.id} if own else set()
     db.session.add_all(Second(proposal_id=survivor.id, entry_id=e, at=now) for e in sorted(entries))

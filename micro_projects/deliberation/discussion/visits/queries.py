@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Executable, String, cast, exists, func, select
+from sqlalchemy import ColumnElement, Executable, Select, String, cast, exists, func, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
@@ -63,6 +63,16 @@ class Visit:
 
 def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     """A proposal's visits, newest first: four statements, however many there are."""
+    rows = db.session.execute(*_select_of_proposal(proposal_id, after, newest=not after, limit=limit))
+    shown = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
+    _fill({one.plan.id: one for one in shown})
+    return shown
+
+
+@built_once
+def _select_of_proposal(
+    proposal_id: int, after: int, *, newest: bool, limit: int
+) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
     leader, seen = _told(SiteVisit.leader, "person-"), _told(VisitReport.found, "said-")
     query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, seen).join(
         Person, Person.id == SiteVisit.by_id
@@ -70,12 +80,9 @@ def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     query = query.outerjoin(VisitReport, VisitReport.visit_id == SiteVisit.id)
     query = query.outerjoin(VisitCancelled, VisitCancelled.visit_id == SiteVisit.id)
     query = query.where(SiteVisit.proposal_id == proposal_id)
-    if after:
+    if not newest:
         query = query.where(SiteVisit.id < after)
-    rows = db.session.execute(query.order_by(SiteVisit.id.desc()).limit(limit))
-    shown = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
-    _fill({one.plan.id: one for one in shown})
-    return shown
+    return query.order_by(SiteVisit.id.desc()).limit(limit)
 
 
 def _told(text: Any, part: str, *own: Any) -> ColumnElement[str]:

@@ -19,7 +19,7 @@ from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.procurement.tie_queries import require_untied
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
@@ -31,7 +31,7 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
     """The firm says where it is paid. The account confirmed before stays in use until this one is."""
     office = found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
     permit(by, "bank.enter_account", office.place_id, office.path)
-    firm = found(projects.contractor_of(by.id), refusals.NO_FIRM)
+    firm = found(award_queries.contractor_of(by.id), refusals.NO_FIRM)
     require(rules.same_name(holder, firm.name), refusals.NOT_THE_FIRM, typed=holder, name=firm.name)
     live = queries.live_accounts(contractor=firm.id)
     account, is_new = _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)

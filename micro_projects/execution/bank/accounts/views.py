@@ -16,7 +16,7 @@ from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Account, CalledBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.procurement.tie_queries import require_untied
-from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.models import Contractor
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
@@ -35,7 +35,7 @@ def _can_be_paid(firm: Contractor) -> bool:
 @allow("bank.enter_account")
 def firm_account() -> Any:
     """A firm's own: where it is paid, and what waits for the call."""
-    firm = projects.contractor_of(me().id)
+    firm = award_queries.contractor_of(me().id)
     if firm is None:
         return redirect(url_for("projects.register_contractor"), 303)
     form = Account(holder=firm.name)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Executable, and_, case, func, select
+from sqlalchemy import Executable, Select, and_, case, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -62,27 +62,11 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     One that may be money which was struck stays a difference, whatever finance said of it. Money that came back
     went out with as much, whether by a line of its own or within an order's.
     """
-    struck = select_struck().where(Strike.cycle_id == cycle.id).subquery()
-    match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
-    said = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
-    query = (
-        select(BankLine.booked_on, BankLine.amount, said, BankLine.returned_id, BankLine.id, struck.c.at)
-        .add_columns(back_queries.called_back())
-        .join(PayingAccount, PayingAccount.id == BankLine.account_id)
-        .outerjoin(BankMatch, match)
-        .outerjoin(struck, struck.c.amount == BankLine.amount)
-        .where(
-            PayingAccount.path.in_(people.above(cycle.path)),
-            BankMatch.posting_id.is_(None),
-            BankLine.booked_on >= since.astimezone(ZONE).date(),
-        )
-        .order_by(BankLine.booked_on, BankLine.id)
-    )
-    if until is not None:
-        query = query.where(BankLine.booked_on < until.astimezone(ZONE).date())
+    first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
+    asked = _select_foreign(cycle.id, people.above(cycle.path), first, end, ended=until is not None)
     found: dict[int, Foreign] = {}
     out: dict[int, Foreign] = {}
-    for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(query):
+    for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(*asked):
         if ground == SENT_BACK and amount > ZERO:
             out[line] = Foreign(on, -amount, SENT_BACK)
         if recorded and is_near(on, recorded) and returned_id is None and (is_called or ground != SENT_BACK):
@@ -92,6 +76,31 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     others = [one for one in found.values() if one.ground != SENT_BACK]
     back = [one for one in found.values() if one.ground == SENT_BACK and one.amount > ZERO]
     return [*others, *out.values(), *back]
+
+
+@built_once
+def _select_foreign(
+    cycle_id: int, paths: Sequence[str], first: date, end: date | None, *, ended: bool
+) -> Select[*tuple[Any, ...]]:
+    struck = select_struck().where(Strike.cycle_id == cycle_id).subquery()
+    match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
+    said = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
+    query = (
+        select(BankLine.booked_on, BankLine.amount, said, BankLine.returned_id, BankLine.id, struck.c.at)
+        .add_columns(back_queries.called_back())
+        .join(PayingAccount, PayingAccount.id == BankLine.account_id)
+        .outerjoin(BankMatch, match)
+        .outerjoin(struck, struck.c.amount == BankLine.amount)
+        .where(
+            PayingAccount.path.in_(paths),
+            BankMatch.posting_id.is_(None),
+            BankLine.booked_on >= first,
+        )
+        .order_by(BankLine.booked_on, BankLine.id)
+    )
+    if ended:
+        query = query.where(BankLine.booked_on < end)
+    return query
 
 
 class Coverage(NamedTuple):

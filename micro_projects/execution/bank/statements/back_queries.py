@@ -6,7 +6,18 @@ from collections.abc import Collection, Sequence
 from datetime import date
 from typing import NamedTuple
 
-from sqlalchemy import BigInteger, ColumnElement, Executable, and_, exists, func, or_, select, type_coerce
+from sqlalchemy import (
+    BigInteger,
+    ColumnElement,
+    Executable,
+    Select,
+    and_,
+    exists,
+    func,
+    or_,
+    select,
+    type_coerce,
+)
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
@@ -272,12 +283,17 @@ def went_by(order: PaymentOrder, one: RefundOut) -> bool:
 
 def in_doubt(accounts: Collection[int]) -> set[int | None]:
     """Refunds whose return was undone, while nobody has said anew what the line is that they went out with."""
+    return set(db.session.scalars(*_select_in_doubt(list(accounts))))
+
+
+@built_once
+def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
     back, live = aliased(BankMatch), aliased(BankMatch)
     lines = select(BankLine.id).where(
         BankLine.account_id.in_(accounts),
         ~exists().where(live.line_id == BankLine.id, live.undone_at.is_(None)),
     )
-    query = (
+    return (
         select(Posting.voucher_id)
         .select_from(BankMatch)
         .join(Posting, Posting.id == BankMatch.posting_id)
@@ -285,7 +301,6 @@ def in_doubt(accounts: Collection[int]) -> set[int | None]:
         .where(BankMatch.line_id.in_(lines), or_(back.id == BankMatch.id, back.at == BankMatch.undone_at))
         .where(Posting.act.not_in(PAID_OUT))
     )
-    return set(db.session.scalars(query))
 
 
 def said_together(match: BankMatch) -> Sequence[BankMatch]:

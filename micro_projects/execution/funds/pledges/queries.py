@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import ScalarSelect, func, select
+from sqlalchemy import ScalarSelect, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
@@ -15,6 +15,7 @@ from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
 
 STANDS = unstruck(PledgeMove.act, PledgeMove.id)
 """Of a `PledgeMove` in a query: no counter-entry took it back."""
@@ -40,16 +41,23 @@ class Pledged(NamedTuple):
 
 def of_project(project_id: int) -> Sequence[Pledged]:
     """A project's pledges in order, with their money: one statement."""
+    rows = [
+        (row[0], _money(row[1]), _money(row[2]))
+        for row in db.session.execute(*_select_of_project(project_id))
+    ]
+    return [Pledged(pledge, came, every - came) for pledge, came, every in rows]
+
+
+@built_once
+def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
     arrived = func.sum(PledgeMove.amount).filter(PledgeMove.act == "contribute")
-    query = (
+    return (
         select(Pledge, arrived, func.sum(PledgeMove.amount))
         .outerjoin(PledgeMove, (PledgeMove.pledge_id == Pledge.id) & STANDS)
         .where(Pledge.project_id == project_id)
         .group_by(Pledge.id)
         .order_by(Pledge.number)
     )
-    rows = [(row[0], _money(row[1]), _money(row[2])) for row in db.session.execute(query)]
-    return [Pledged(pledge, came, every - came) for pledge, came, every in rows]
 
 
 def _money(value: object) -> Money:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import undefer
@@ -80,6 +80,11 @@ class Own(NamedTuple):
 
 def own(person_id: int) -> Sequence[Own]:
     """Every project that still wants something from this supervisor."""
+    return [Own(*row) for row in db.session.execute(*_select_own(person_id))]
+
+
+@built_once
+def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
     seen = (
         select(func.max(Inspection.visited_on))
         .where(Inspection.project_id == Supervisor.project_id)
@@ -87,7 +92,7 @@ def own(person_id: int) -> Sequence[Own]:
         .scalar_subquery()
     )
     written = select(SupervisorReport.at).where(SupervisorReport.supervisor_id == Supervisor.id).exists()
-    query = (
+    return (
         select(SubjectRow.code, Project.title, Project.location, Project.state, Supervisor, seen)
         .add_columns(has_interest(person_id))
         .join(Project, Project.id == Supervisor.project_id)
@@ -102,7 +107,6 @@ def own(person_id: int) -> Sequence[Own]:
         .order_by(Supervisor.id)
         .limit(50)
     )
-    return [Own(*row) for row in db.session.execute(query)]
 
 
 class Turn(NamedTuple):

@@ -1,0 +1,66 @@
+"""Terms of office, those that are over or to come as well."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import NamedTuple
+
+from sqlalchemy import (
+    or_,
+    select,
+)
+
+from micro_projects.community.people.models import (
+    Account,
+    Person,
+    RoleHolding,
+)
+from micro_projects.extensions import db
+from micro_projects.kernel.grown import unpacks_until
+from micro_projects.web.show import ZONE
+
+
+def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHolding | None:
+    """A term of a role in a place that runs on a day or begins after it."""
+    query = select(RoleHolding).where(
+        RoleHolding.person_id == person_id,
+        RoleHolding.role == role,
+        RoleHolding.place_id == place_id,
+        or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on),
+    )
+    return db.session.scalar(query.limit(1))
+
+
+@unpacks_until("until_on")
+class RoleTerm(NamedTuple):
+    """A term in a place as its administrator sees it, with the account."""
+
+    id: int
+    name: str
+    login: str | None
+    role: str
+    from_on: date
+    until_on: date | None
+    token: str = ""
+
+
+def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
+    """Terms in a place itself that run or are to come."""
+    today = now.astimezone(ZONE).date()
+    query = (
+        select(
+            RoleHolding.id,
+            Person.public_name,
+            Account.login,
+            RoleHolding.role,
+            RoleHolding.from_on,
+            RoleHolding.until_on,
+            Person.token,
+        )
+        .join(Person, Person.id == RoleHolding.person_id)
+        .outerjoin(Account, Account.person_id == Person.id)
+        .where(RoleHolding.place_id == place_id)
+        .where(or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today))
+        .order_by(RoleHolding.role, RoleHolding.id)
+    )
+    return [RoleTerm(*row) for row in db.session.execute(query)]

@@ -1,0 +1,91 @@
+"""Who requires a session, and which requirements are still to be met."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, Select, func, select
+
+from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
+from micro_projects.deliberation.council.sessions.models import (
+    CouncilSession,
+)
+from micro_projects.extensions import db
+from micro_projects.statements import built_once, fixed
+
+
+def requirements(place_id: int) -> list[tuple[Requirement, int]]:
+    """Of members and of residents, the newest requirement that is open or must be met, with its signatures."""
+    newest: dict[str, tuple[Requirement, int]] = {}
+    for row in db.session.execute(*_select_requirements(place_id)):
+        newest.setdefault(row[0].by, (row[0], row[1]))
+    return [newest[by] for by in sorted(newest)]
+
+
+@built_once
+def _select_requirements(place_id: int) -> Select[*tuple[Any, ...]]:
+    signed = (
+        select(func.count())
+        .where(RequirementSignature.requirement_id == Requirement.id)
+        .correlate(Requirement)
+        .scalar_subquery()
+    )
+    query = select(Requirement, signed).where(
+        Requirement.place_id == place_id, Requirement.state.in_(("open", "reached"))
+    )
+    return query.order_by(Requirement.id.desc())
+
+
+def requirement(place_id: int, by: str = "members") -> tuple[Requirement, int] | None:
+    """The one of `requirements` that members, or residents, ask for."""
+    return next((line for line in requirements(place_id) if line[0].by == by), None)
+
+
+def unmet(place_id: int) -> Sequence[Requirement]:
+    """Requirements enough have signed that no session answers yet."""
+    query = select(Requirement).where(Requirement.place_id == place_id, is_unmet())
+    return db.session.scalars(query.order_by(Requirement.id)).all()
+
+
+def is_unmet() -> ColumnElement[bool]:
+    """The same as a condition: a session that did not take place answers none."""
+    not_held = select(CouncilSession.id).where(
+        CouncilSession.id == Requirement.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
+    )
+    return (Requirement.state == "reached") | not_held.exists()
+
+
+def has_signed(requirement_id: int, person_id: int) -> bool:
+    """Whether somebody signed a requirement."""
+    return db.session.get(RequirementSignature, (requirement_id, person_id)) is not None
+
+
+def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]:
+    """Which of the requirements somebody signed."""
+    query = select(RequirementSignature.requirement_id).where(
+        RequirementSignature.person_id == person_id,
+        RequirementSignature.requirement_id.in_(requirement_ids),
+    )
+    return set(db.session.scalars(query)) if requirement_ids else set()
+
+
+def signatures(requirement_id: int) -> int:
+    """How many signed a requirement."""
+    query = select(func.count()).where(RequirementSignature.requirement_id == requirement_id)
+    return db.session.scalar(query) or 0
+
+
+def requirements_overdue(now: datetime) -> Sequence[Requirement]:
+    """Requirements reached, not met by their deadline, and not yet disclosed as overdue."""
+    query = select(Requirement).where(
+        Requirement.state == fixed("reached"), Requirement.due_at <= now, Requirement.overdue_at.is_(None)
+    )
+    return db.session.scalars(query.order_by(Requirement.due_at)).all()
+
+
+def requirements_open(before: datetime) -> Sequence[Requirement]:
+    """Requirements still collecting signatures that were started before an instant."""
+    query = select(Requirement).where(Requirement.state == fixed("open"), Requirement.started_at <= before)
+    return db.session.scalars(query.order_by(Requirement.id)).all()

@@ -1,0 +1,77 @@
+"""What is asked when an objection is filed: its number, its subject, what its author filed before."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import Select, func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.disclosure.log.models import NoticeSubject
+from micro_projects.disclosure.objections.models import (
+    Objection,
+)
+from micro_projects.disclosure.objections.rules import OPEN
+from micro_projects.extensions import db
+from micro_projects.kernel.subject import Subject
+from micro_projects.statements import built_once
+
+
+def next_number(notice_id: int) -> int:
+    """The how-many-eth objection to a notice the next one is, from 1."""
+    return (db.session.scalar(*_select_next_number(notice_id)) or 0) + 1
+
+
+@built_once
+def _select_next_number(notice_id: int) -> Select[int]:
+    return select(func.max(Objection.number)).where(Objection.notice_id == notice_id)
+
+
+def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Objection | None:
+    """The person's open objection to the same thing, if there is one."""
+    query = select(Objection).where(
+        Objection.notice_id == notice_id, Objection.person_id == person_id, Objection.state.in_(OPEN)
+    )
+    same = Objection.subject_id.is_(None) if subject_id is None else Objection.subject_id == subject_id
+    return db.session.scalar(query.where(same).limit(1))
+
+
+def in_notice(notice_id: int, subject_id: int) -> Subject | None:
+    """The subject, if the notice speaks of it."""
+    row = db.session.execute(*_select_in_notice(notice_id, subject_id)).first()
+    return Subject(row[0], row[1]) if row else None
+
+
+@built_once
+def _select_in_notice(notice_id: int, subject_id: int) -> Select[str, int]:
+    return (
+        select(SubjectRow.kind, SubjectRow.id)
+        .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
+        .where(NoticeSubject.notice_id == notice_id, SubjectRow.id == subject_id)
+    )
+
+
+def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
+    """The subject of that code, if the notice speaks of it."""
+    query = (
+        select(SubjectRow.kind, SubjectRow.id)
+        .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
+        .where(NoticeSubject.notice_id == notice_id, SubjectRow.code == code)
+    )
+    row = db.session.execute(query).first()
+    return Subject(row[0], row[1]) if row else None
+
+
+def filed_since(notice_id: int, person_id: int, since: datetime) -> int:
+    """How many objections somebody made on the web to a notice since an instant."""
+    return db.session.scalar(*_select_filed_since(notice_id, person_id, since)) or 0
+
+
+@built_once
+def _select_filed_since(notice_id: int, person_id: int, since: datetime) -> Select[int]:
+    return select(func.count()).where(
+        Objection.notice_id == notice_id,
+        Objection.person_id == person_id,
+        Objection.channel == "web",
+        Objection.entered_at >= since,
+    )

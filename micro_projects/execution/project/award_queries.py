@@ -1,0 +1,99 @@
+"""Who does a project's work: firms, their quotations, the award."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from sqlalchemy import Select, select
+
+from micro_projects.execution.project.models import (
+    Award,
+    Contractor,
+    Procurement,
+    Quotation,
+)
+from micro_projects.execution.project.refusals import NO_SUCH_FIRM
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import found
+from micro_projects.statements import built_once
+
+
+def contractor_of(person_id: int) -> Contractor | None:
+    """The firm a person speaks for."""
+    return db.session.scalar(*_select_contractor_of(person_id))
+
+
+@built_once
+def _select_contractor_of(person_id: int) -> Select[Contractor]:
+    return select(Contractor).where(Contractor.person_id == person_id)
+
+
+def contractor(credit_code: str) -> Contractor:
+    """The firm of that code; refused (404) when there is none."""
+    return found(db.session.scalar(*_select_contractor(credit_code)), NO_SUCH_FIRM)
+
+
+@built_once
+def _select_contractor(credit_code: str) -> Select[Contractor]:
+    return select(Contractor).where(Contractor.credit_code == credit_code)
+
+
+def procurement(project_id: int) -> Procurement | None:
+    """The newest invitation of a project."""
+    return db.session.scalar(*_select_procurement(project_id))
+
+
+@built_once
+def _select_procurement(project_id: int) -> Select[Procurement]:
+    query = select(Procurement).where(Procurement.project_id == project_id)
+    return query.order_by(Procurement.number.desc()).limit(1)
+
+
+def quotations(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
+    """An invitation's opened quotations with their firms, lowest first; before the opening there is none."""
+    return [(row[0], row[1]) for row in db.session.execute(*_select_quotations(procurement_id))]
+
+
+@built_once
+def _select_quotations(procurement_id: int) -> Select[Quotation, Contractor]:
+    return (
+        select(Quotation, Contractor)
+        .join(Contractor, Contractor.id == Quotation.contractor_id)
+        .where(Quotation.procurement_id == procurement_id, Quotation.amount.is_not(None))
+        .order_by(Quotation.amount, Quotation.id)
+    )
+
+
+def own_quotation(procurement_id: int, contractor_id: int) -> Quotation | None:
+    """What a firm quoted."""
+    return db.session.scalar(
+        select(Quotation).where(
+            Quotation.procurement_id == procurement_id, Quotation.contractor_id == contractor_id
+        )
+    )
+
+
+def award(project_id: int) -> Award | None:
+    """The award in force."""
+    return db.session.scalar(*_select_award(project_id))
+
+
+@built_once
+def _select_award(project_id: int) -> Select[Award]:
+    return select(Award).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
+
+
+def firm_person(contractor_id: int) -> int:
+    """Who speaks for a firm."""
+    return db.session.scalars(*_select_firm_person(contractor_id)).one()
+
+
+@built_once
+def _select_firm_person(contractor_id: int) -> Select[int]:
+    return select(Contractor.person_id).where(Contractor.id == contractor_id)
+
+
+def was_awarded(procurement_id: int) -> bool:
+    """Whether an invitation led to an award, even one cancelled since."""
+    query = select(Award.id).join(Quotation, Quotation.id == Award.quotation_id)
+    return db.session.scalar(query.where(Quotation.procurement_id == procurement_id).limit(1)) is not None

@@ -1,0 +1,98 @@
+"""Whether the vote on a proposal was put on notice, and when its D3 let it go."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import (
+    ColumnElement,
+    ScalarSelect,
+    Select,
+    Text,
+    case,
+    cast,
+    exists,
+    func,
+    null,
+    select,
+)
+
+from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.disclosure.log.queries import told_in_full
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.extensions import db
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.statements import another, built_once
+
+
+def told(kind: str) -> ColumnElement[bool]:
+    """That the vote a `Proposal` has its state from was put on notice: not an earlier one, nor its correction."""
+    return told_in_full(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
+
+
+def is_told(proposal_id: int, kind: str) -> bool:
+    """The same of one proposal."""
+    return bool(db.session.scalar(*_select_is_told(proposal_id, kind=kind)))
+
+
+@built_once
+def _select_is_told(proposal_id: int, *, kind: str) -> Select[bool]:
+    return select(told(kind)).select_from(Proposal).filter_by(id=proposal_id)
+
+
+def d3_let_go() -> ScalarSelect[datetime | None]:
+    """When the D3 in force let a `Proposal` go; NULL before. From then the officer has their time to decide (P14).
+
+    A letter found late, against D1 and D2 too, holds it again, and that time begins anew after it, unless it was
+    said to be over before.
+    """
+    objected, listed = another(Notice, "objected D3"), another(NoticeSubject, "objected D3")
+    objections = (
+        select(Objection.state_since)
+        .join(objected, objected.id == Objection.notice_id)
+        .join(listed, listed.notice_id == objected.id)
+        .where(listed.subject_id == Proposal.id, Objection.concerns(Proposal.id))
+        .where(objected.kind.in_(("D1", "D2", "D3")))
+        .correlate(Proposal)
+    )
+    late_before = exists().where(
+        DueWork.job == "proposal.approval_overdue",
+        DueWork.key == approval_key(),
+        DueWork.due_at <= Objection.entered_at,
+    )
+    last = objections.where(~late_before.correlate(Proposal, Objection))
+    ended = last.order_by(Objection.state_since.desc()).limit(1).scalar_subquery()
+    since = case(
+        (objections.where(Objection.state.in_(OPEN_STATES)).exists(), null()),
+        (ended > NoticeSubject.released_at, ended),
+        else_=NoticeSubject.released_at,
+    )
+    return (
+        select(since)
+        .select_from(NoticeSubject)
+        .join(Notice, Notice.id == NoticeSubject.notice_id)
+        .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
+        .where(told("D3"))  # not that of a void round
+        .order_by(Notice.id.desc())
+        .limit(1)
+        .correlate(Proposal)
+        .scalar_subquery()
+    )
+
+
+def let_go(proposal_id: int) -> datetime | None:
+    """The same of one proposal."""
+    return db.session.scalar(*_select_let_go(proposal_id))
+
+
+@built_once
+def _select_let_go(proposal_id: int) -> Select[datetime | None]:
+    return select(d3_let_go()).select_from(Proposal).filter_by(id=proposal_id)
+
+
+def approval_key() -> ColumnElement[str]:
+    """Under which key the clock notes that a `Proposal`'s approval is overdue: another after each void."""
+    void = select(func.max(JournalEntry.id)).correlate(Proposal)
+    void = void.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.void")
+    return cast(Proposal.id, Text) + func.coalesce(":" + cast(void.scalar_subquery(), Text), "")
