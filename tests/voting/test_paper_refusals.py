@@ -42,6 +42,19 @@ def story(story: Story) -> Story:
     return story
 
 
+def test_a_serial_that_another_run_got_meanwhile_is_drawn_again(frozen: Story) -> None:
+    by, round_ = frozen.actor("worker1"), frozen.round
+    with act() as now:
+        _, second = paper_run_actions.order(by, round_, 103, now)
+    _print(frozen, 1)
+    known = paper_sheet_queries.every_serial(round_.id)
+    with pytest.raises(Refused, match="draw_again"), act() as now:
+        paper_run_actions.print_run(
+            by, round_, second, [*paper_numbers.draw_serials(2, known), known[7]], now
+        )
+    assert paper_sheet_queries.every_serial(round_.id) == known
+
+
 def test_sheets_are_printed_once_counted_once_or_given_up(frozen: Story) -> None:
     by, round_ = frozen.actor("worker1"), frozen.round
     with act() as now:

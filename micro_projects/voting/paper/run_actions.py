@@ -9,6 +9,7 @@ from datetime import datetime
 
 from sqlalchemy import delete, update
 
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -55,14 +56,11 @@ def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], n
     permit(by, "paper.print", round_.place_id, round_.path)
     require_printable(round_, run)
     assert len(serials) == run.sheets
-    known = paper_sheet_queries.every_serial(round_.id)
-    require(not set(known) & set(serials), paper_rules.DRAW_AGAIN)
+    require(not paper_sheet_queries.is_any_taken(round_.id, serials), paper_rules.DRAW_AGAIN)
     run.printed_at, run.salt = now, os.urandom(32)
     db.session.flush()
-    db.session.add_all(
-        PaperSerial(round_id=round_.id, serial=one, run_id=run.id, cancelled=False) for one in sorted(serials)
-    )
-    db.session.flush()
+    rows = [(round_.id, one, run.id, False) for one in sorted(serials)]
+    bulk.put(PaperSerial, "round_id serial run_id cancelled", rows)
     journal.write(by, "paper.print", round_.ref, now, run=run.number, sheets=run.sheets)
 
 
@@ -83,10 +81,8 @@ def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
         .where(PaperSerial.round_id == round_.id, PaperSerial.run_id == run.id)
         .values(run_id=None)
     )
-    db.session.add_all(
-        PaperStub(round_id=round_.id, number=number, run_id=run.id, ended="", press="")
-        for number in range(run.first, run.last + 1)
-    )
+    rows = [(round_.id, number, run.id, "", "") for number in range(run.first, run.last + 1)]
+    bulk.put(PaperStub, "round_id number run_id ended press", rows)
     known = paper_sheet_queries.serials(round_.id)
     run.counted_at, run.counted_by, run.serials_hash = now, by.id, serials_hash(run.salt or b"", known)
     db.session.flush()
