@@ -68,18 +68,14 @@ class _Table:
 
 
 class Lanes:
-    """One electorate, with equals in one order. Projects have their line in that order.
+    """One electorate, with equals in one order. Projects have their line in that order."""
 
-    `dearer`: a project and by how much; what is found then holds for each cost from its own to so much more.
-    """
-
-    def __init__(self, shares: Shares, rank: Sequence[int], dearer: tuple[int, float] = (-1, 0.0)) -> None:
+    def __init__(self, shares: Shares, rank: Sequence[int]) -> None:
         electorate = shares.electorate
         self.open = sorted((p for p in electorate.open if shares.votes(p)), key=rank.__getitem__)
         self.lines = {project: line for line, project in enumerate(self.open)}
         self.unit = float(electorate.unit)
         self.costs = np.array([float(electorate.costs[project]) for project in self.open])
-        self.dearer, self.more = dearer
         self.weights, self.backers = shares.weights, [shares.backers[project] for project in self.open]
         self.supports = np.zeros((len(self.open), len(self.weights)), dtype=np.bool_)
         for line, rows in zip(self.supports, self.backers, strict=True):
@@ -181,7 +177,7 @@ class Lanes:
         if len(over):
             table.unsure[over[0] + 1 :], table.low[:, over[0] + 1 :] = True, np.inf
         possible = np.isfinite(table.low)
-        within = (table.spent + self.costs @ possible + self.more <= budget * NEAR) & ~table.unsure
+        within = (table.spent + self.costs @ possible <= budget * NEAR) & ~table.unsure
         short = self.alone @ (table.left & ~possible)
         (passed,) = ((within & short)[:-1] & within[1:]).nonzero()
         table.whole[passed], table.low[:, passed] = False, np.inf
@@ -245,8 +241,7 @@ class Lanes:
         money, slip = table.money.take(self._places(line, columns)), table.slip[columns]
         weights = self.weights[self.backers[line]]
         votes, cost = float(weights.sum()), float(self.costs[line])
-        more = self.more if self.open[line] == self.dearer else 0.0
-        rounding = 2 * (len(weights) + 8) * ULP * cost + more
+        rounding = 2 * (len(weights) + 8) * ULP * cost
         known = table.low[line][columns]
         top, before, above = known * (cost * NEAR), b"", False
         while True:
@@ -261,7 +256,7 @@ class Lanes:
             if above := not np.count_nonzero(each * (NEAR / cost) <= ceiling):
                 break
         doubt, alike = lost * slip + rounding, 1 / rich
-        low = np.where(some, (cost - some - doubt) * alike * (NEAR / (cost + more)), alike)
+        low = np.where(some, (cost - some - doubt) * alike * (NEAR / cost), alike)
         table.low[line][columns] = np.fmax(known, low)
         if above:
             return None

@@ -94,11 +94,10 @@ class Levels:
         self._all = Kept(replace(known, shared=True) for known in self._climbed(self._standing, 0))
         self._others: dict[str, Kept] = {}
         self._ended: dict[str, int] = {}
-        self._known: dict[str, tuple[Number, list[int], dict[int, Buys]]] = {}
 
     def count(self, method: Method, project: Project, more: int) -> Ended:
         """What `method` finds: it counts the round with `project` changed. `more`: by how many supporters."""
-        found = self._count(self._starts(method, project, more), project, more)
+        found = self._count(Starts(method), project, more)
         self._ended[project.id] = found.raises
         return found
 
@@ -122,20 +121,6 @@ class Levels:
             if not waiting and len(known.buys) == LONG and (far := starts.leap(last, without)):
                 return starts.climbed(far)
         return starts.among(waiting, without) or starts.climbed(last)
-
-    def _starts(self, method: Method, project: Project, more: int) -> Starts:
-        """What is found at one cost is kept for the next higher, if equals keep their order: the search asks both."""
-        if more:
-            return Starts(method)
-        step, rank = self._standing.data.step, method.ranks()
-        kept = self._known.pop(project.id, None)
-        if kept and kept[:2] == (project.cost, rank):
-            return Starts(method, kept[2])
-        starts = Starts(
-            method, dearer=(self._standing.places[project.id], float(step / method.shares.electorate.unit))
-        )
-        self._known[project.id] = project.cost + step, rank, starts.known
-        return starts
 
     def _without(self, project: Project) -> Kept:
         """The levels of the round without it: those of the round itself until it is bought."""
@@ -193,49 +178,45 @@ class Levels:
 class Starts:
     """The starts of one round: at which of them its count ends."""
 
-    def __init__(
-        self, method: Method, known: dict[int, Buys] | None = None, dearer: tuple[int, float] = (-1, 0.0)
-    ) -> None:
-        self._shares, self._rank, self._dearer = method.shares, method.ranks(), dearer
+    def __init__(self, method: Method) -> None:
+        self._shares, self._rank = method.shares, method.ranks()
         self._run, self._starts, self.within = method.runs(self._rank), method.starts(), method.within
         budget = method.standing.data.budget / method.shares.electorate.unit
         self._budget = float(budget), float(budget * (1 + method.standing.rule.overshoot))
-        self.known = {} if known is None else known
-        """What is bought after so many raises, by what was found before."""
-        self._exact: dict[int, Buys] = {}
+        self._known: dict[int, Buys] = {}
+        """What is bought after so many raises."""
 
     @cached_property
     def _lanes(self) -> Lanes | None:
-        return Lanes(self._shares, self._rank, self._dearer) if isinstance(self._shares, Shares) else None
+        return Lanes(self._shares, self._rank) if isinstance(self._shares, Shares) else None
 
     def _start(self, raises: int) -> Fraction:
         return self._starts[0] + raises * self._starts[1]
 
     def _bought(self, raises: Sequence[int], without: Without | None = None) -> Iterator[Buys]:
         """After each number of raises. Given the round `without`, only as far as to see where the count ends."""
-        asked = [n for n in raises if n not in self.known]
-        for n in raises:  # not all at first: a count may end at a start that is known
-            if asked and n == asked[0] and self._lanes:
-                starts = [self._start(n) for n in asked]
-                if without:
-                    begun = self._lanes.before(without.place, starts, [without.buys[n] for n in asked])
-                    found = self._lanes.bought(starts, begun, self._budget)
-                else:
-                    found = self._lanes.bought(starts)
-                self.known |= {n: bought for n, bought in zip(asked, found, strict=True) if bought}
-            yield self.known.get(n) or self._exactly(n)
+        found: Sequence[Buys | None] = [None] * len(raises)
+        if raises and self._lanes:
+            starts = [self._start(n) for n in raises]
+            if without:
+                begun = self._lanes.before(without.place, starts, [without.buys[n] for n in raises])
+                found = self._lanes.bought(starts, begun, self._budget)
+            else:
+                found = self._lanes.bought(starts)
+        for n, bought in zip(raises, found, strict=True):
+            self._known[n] = bought or self._exactly(n)
+            yield self._known[n]
 
     def _exactly(self, raises: int) -> Buys:
         """Where floats cannot tell."""
         course = self._run(self._start(raises))
         assert course is not None
         prices = [float(one.price * self._shares.electorate.unit) for one in course.bought]
-        self._exact[raises] = Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
-        return self._exact[raises]
+        return Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
 
     def _found(self, raises: int, without: Without) -> Buys:
         """Of a start that was counted; or that was passed over, and buys as the round `without` the project."""
-        return self.known.get(raises) or self._exact.get(raises) or without.buys[raises]
+        return self._known.get(raises) or without.buys[raises]
 
     def at(self, raises: int, without: Without) -> Sequence[int]:
         """All that a start buys at which the count has not ended before."""
