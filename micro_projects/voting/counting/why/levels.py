@@ -10,10 +10,10 @@ climbed in strides. The result is that of counting every start.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import count, groupby, islice
 
 import numpy as np
@@ -91,7 +91,9 @@ class Levels:
         self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
         self._standing = backing.standing
         self._open = [p for p in self._standing.data.projects if not p.withdrawn]
-        self._all = Kept(replace(known, shared=True) for known in self._climbed(self._standing, 0))
+        self._all = Kept(
+            replace(known, shared=True) for known in self._starts(self._standing).levels(0, raises)
+        )
         self._others: dict[str, Kept] = {}
         self._ended: dict[str, int] = {}
 
@@ -134,13 +136,18 @@ class Levels:
             if place in known.buys[0].projects:
                 own = self._standing.data.projects[place]  # at another cost the round may have another unit
                 gone = replace(own, withdrawn=True)
-                yield from self._climbed(changed(self._standing, project, gone), known.first)
+                starts = self._starts(changed(self._standing, project, gone))
+                yield from starts.levels(known.first, self._raises, partial(self._before, place))
                 return
             yield known
 
-    def _climbed(self, standing: Standing, since: int) -> Iterator[Known]:
-        method = Method(standing, self._backing.shares(standing), rising=True, completed=False)
-        yield from Starts(method).levels(since, self._raises)
+    def _before(self, place: int, raises: int) -> Buys:
+        """What the round itself buys before this project: the round without it begins with the same."""
+        buys = self._all.at(raises) or Buys()
+        return buys.first(buys.projects.index(place)) if place in buys.projects else buys
+
+    def _starts(self, standing: Standing) -> Starts:
+        return Starts(Method(standing, self._backing.shares(standing), rising=True, completed=False))
 
     def _may_buy(self, known: Known, project: Project, more: int) -> bool:
         """False when it is bought at no start of the level."""
@@ -193,16 +200,16 @@ class Starts:
     def _start(self, raises: int) -> Fraction:
         return self._starts[0] + raises * self._starts[1]
 
-    def _bought(self, raises: Sequence[int], without: Without | None = None) -> Iterator[Buys]:
+    def _bought(
+        self, raises: Sequence[int], without: Without | None = None, begun: Sequence[Buys] = ()
+    ) -> Iterator[Buys]:
         """After each number of raises. Given the round `without`, only as far as to see where the count ends."""
         found: Sequence[Buys | None] = [None] * len(raises)
         if raises and self._lanes:
             starts = [self._start(n) for n in raises]
             if without:
                 begun = self._lanes.before(without.place, starts, [without.buys[n] for n in raises])
-                found = self._lanes.bought(starts, begun, self._budget)
-            else:
-                found = self._lanes.bought(starts)
+            found = self._lanes.bought(starts, begun, self._budget if without else None)
         for n, bought in zip(raises, found, strict=True):
             self._known[n] = bought or self._exactly(n)
             yield self._known[n]
@@ -232,11 +239,16 @@ class Starts:
                 return Ended(n, bought.projects)
         return None
 
-    def levels(self, since: int, likely: int) -> Iterator[Known]:
-        """From one start upwards, until nothing is left that more money could buy. Beyond `likely` few ask."""
+    def levels(
+        self, since: int, likely: int, begun: Callable[[int], Buys] = lambda raises: Buys()
+    ) -> Iterator[Known]:
+        """From one start upwards, until nothing is left that more money could buy. Beyond `likely` few ask.
+
+        `begun`: what a start is known to buy first.
+        """
         while True:
-            many = min(MANY, abs(likely - since) + FEW)
-            for buys, same in groupby(self._bought(range(since, since + many))):
+            raises = range(since, since + min(MANY, abs(likely - since) + FEW))
+            for buys, same in groupby(self._bought(raises, begun=[begun(n) for n in raises])):
                 while level := list(islice(same, LONG if buys.short else 1)):
                     richest = self._start(since + len(level) - 1) * self._shares.electorate.unit
                     yield Known(since, richest, level)
@@ -281,12 +293,23 @@ class Kept:
 
     def __iter__(self) -> Iterator[Known]:
         for at in count():
-            if at == len(self._found):
-                if (known := next(self._levels, None)) is None:
-                    return
-                self._found.append(known)
-                self.buys += known.buys
+            if at == len(self._found) and not self._find():
+                return
             yield self._found[at]
+
+    def at(self, raises: int) -> Buys | None:
+        """What one start buys; None beyond the last level."""
+        while raises >= len(self.buys):
+            if not self._find():
+                return None
+        return self.buys[raises]
+
+    def _find(self) -> bool:
+        """One level more, if there is one."""
+        if known := next(self._levels, None):
+            self._found.append(known)
+            self.buys += known.buys
+        return known is not None
 
 
 def changed(old: Standing, project: Project, instead: Project) -> Standing:
