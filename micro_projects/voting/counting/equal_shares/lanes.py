@@ -76,6 +76,7 @@ class Lanes:
         self.lines = {project: line for line, project in enumerate(self.open)}
         self.unit = float(electorate.unit)
         self.costs = np.array([float(electorate.costs[project]) for project in self.open])
+        self.votes = [float(shares.votes(project)) for project in self.open]
         self.weights, self.backers = shares.weights, [shares.backers[project] for project in self.open]
         self.supports = np.zeros((len(self.open), len(self.weights)), dtype=np.bool_)
         for line, rows in zip(self.supports, self.backers, strict=True):
@@ -87,7 +88,7 @@ class Lanes:
             self.out |= np.outer(members, members)
         self.alone = self.out.sum(axis=1) == 1
 
-    def before(self, project: int, starts: Sequence[Fraction], without: Sequence[Buys]) -> list[Buys]:
+    def before(self, project: int, starts: Sequence[Fraction | float], without: Sequence[Buys]) -> list[Buys]:
         """Of what each start buys in the round `without` it, the purchases that surely come before it: its supporters
         would not give its cost at their ρ."""
         many = np.array([len(one.projects) for one in without])
@@ -102,17 +103,18 @@ class Lanes:
         richest = np.array([float(start) for start in starts]) * (1 + 8 * (many + 1) * ULP)
         money, supports = np.repeat(richest[:, None], len(rows), axis=1), self.supports[:, rows]
         weights, reached = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP), ~made
+        enough = (most * weights.sum() >= cost).any(axis=0)  # else they are too few, however rich
         for turn in range(many.max()):
-            reached[:, turn] |= np.minimum(money, most[:, turn, None]) @ weights >= cost
-            if reached[:, : turn + 1].any(axis=1).all():
-                break
+            if enough[turn]:
+                reached[:, turn] |= np.minimum(money.clip(0, np.inf), most[:, turn, None]) @ weights >= cost
+                if reached[:, : turn + 1].any(axis=1).all():
+                    break
             money -= supports[lines[:, turn]] * least[:, turn, None]
-            np.maximum(money, 0, out=money)
         return [one.first(n) for one, n in zip(without, reached.argmax(axis=1).tolist(), strict=True)]
 
     def bought(
         self,
-        starts: Sequence[Fraction],
+        starts: Sequence[Fraction | float],
         begun: Sequence[Buys] = (),
         budget: tuple[float, float] | None = None,
     ) -> list[Buys | None]:
@@ -131,8 +133,9 @@ class Lanes:
                 self._drop_too_dear(table)
             if budget:
                 self._drop_needless(table, *budget)
-            with np.errstate(divide="ignore", invalid="ignore"):
-                self._buy(table)
+            if np.isfinite(table.low).any():
+                with np.errstate(divide="ignore", invalid="ignore"):
+                    self._buy(table)
             turn += 1
         found: list[Buys | None] = []
         left = np.asarray(table.left.any(axis=0))
@@ -154,9 +157,12 @@ class Lanes:
         slip = errors / NEAR + (2 + 8 * many) * ULP * (starts + errors)
         paid = taken.any(axis=1)
         money = starts[:, None] - prices[paid].T @ self.supports[paid].astype(np.float64)
-        money = np.maximum(money, LEAST) * (money >= -slip[:, None])
+        something = money >= -slip[:, None]
+        money.clip(LEAST, np.inf, out=money)
+        money *= something
         left = self.out @ taken == 0
-        voters = self.supports.astype(np.float64) @ ((money > 0) * self.weights).T
+        voters, asked = np.zeros(left.shape), left.any(axis=1)
+        voters[asked] = (self.supports[asked] * self.weights) @ something.astype(np.float64).T
         with np.errstate(divide="ignore"):
             low = np.where(left, NEAR / voters, np.inf)
         rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
@@ -218,7 +224,7 @@ class Lanes:
         something = money > 0
         money -= each[:, None]
         something &= money >= -table.slip[columns, None]
-        np.maximum(money, LEAST, out=money)
+        money.clip(LEAST, np.inf, out=money)
         money *= something
         table.money.reshape(-1, copy=False)[places] = money
 
@@ -227,9 +233,9 @@ class Lanes:
         out = self.out[:, lines] & buys
         table.left[out], table.low[out] = False, np.inf
         table.spent += self.costs[lines] * buys
-        prices, errors = (each * self.unit).tolist(), (error * self.unit).tolist()
+        prices, errors, which = (each * self.unit).tolist(), (error * self.unit).tolist(), lines.tolist()
         for column in np.flatnonzero(buys).tolist():
-            table.bought[column].append((self.open[lines[column]], prices[column], errors[column]))
+            table.bought[column].append((self.open[which[column]], prices[column], errors[column]))
 
     def _price(
         self, table: _Table, line: int, columns: Places, ceiling: Floats
@@ -239,8 +245,7 @@ class Lanes:
         Newton's way from below, as in an exact run, which raises `table.low`; None once all ρ lie above `ceiling`.
         """
         money, slip = table.money.take(self._places(line, columns)), table.slip[columns]
-        weights = self.weights[self.backers[line]]
-        votes, cost = float(weights.sum()), float(self.costs[line])
+        weights, votes, cost = self.weights[self.backers[line]], self.votes[line], float(self.costs[line])
         rounding = 2 * (len(weights) + 8) * ULP * cost
         known = table.low[line][columns]
         top, before, above = known * (cost * NEAR), b"", False

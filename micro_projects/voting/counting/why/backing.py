@@ -35,10 +35,11 @@ class Backing:
         self._weights = np.zeros(len(kinds), dtype=np.int64)
         np.add.at(self._weights, self._kinds, who.weights)
         self._backers = [np.unique(self._kinds[rows]) for rows in supporters]
+        self._voters = [int(who.weights[rows].sum()) for rows in supporters]
 
     def shares(self, standing: Standing) -> Shares:
         """Of the round with these projects, and the same voters."""
-        return _shares(standing, self._weights, self._backers)
+        return _shares(standing, self._weights, self._backers, self._voters)
 
     def also_chosen(self, project: str, rows: Rows, times: Rows) -> Shares:
         """When so many voters of these ballots had chosen it too. A kind of which only some had becomes two."""
@@ -50,13 +51,14 @@ class Backing:
         backers = [np.concatenate([kinds, others[kinds[parted[kinds]]]]) for kinds in self._backers]
         place = self.standing.places[project]
         backers[place] = np.union1d(backers[place], np.flatnonzero(taken))
-        return _shares(self.standing, weights, backers)
+        voters = self._voters.copy()
+        voters[place] = int(weights[backers[place]].sum())
+        return _shares(self.standing, weights, backers, voters)
 
 
-def _shares(standing: Standing, weights: Rows, backers: Sequence[Rows]) -> Shares:
+def _shares(standing: Standing, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
     electorate = Electorate.of(standing.data, standing.rule)
     if electorate.voters > MOST_VOTERS:
         listed = tuple(tuple(kinds.tolist()) for kinds in backers)
         return equal_shares_plain.Shares(electorate, tuple(weights.tolist()), listed)
-    voters = tuple(int(weights[kinds].sum()) for kinds in backers)
-    return equal_shares_numpy.Shares(electorate, weights.astype(np.float64), tuple(backers), voters)
+    return equal_shares_numpy.Shares(electorate, weights.astype(np.float64), tuple(backers), tuple(voters))

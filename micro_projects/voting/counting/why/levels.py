@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from fractions import Fraction
 from functools import cached_property, partial
 from itertools import count, groupby, islice
+from math import lcm
 
 import numpy as np
 
@@ -200,13 +201,19 @@ class Starts:
     def _start(self, raises: int) -> Fraction:
         return self._starts[0] + raises * self._starts[1]
 
+    def _rounded(self, raises: Sequence[int]) -> list[float]:
+        """These starts, each rounded once."""
+        common = lcm(*(amount.denominator for amount in self._starts))
+        first, step = (int(amount * common) for amount in self._starts)
+        return [(first + n * step) / common for n in raises]
+
     def _bought(
         self, raises: Sequence[int], without: Without | None = None, begun: Sequence[Buys] = ()
     ) -> Iterator[Buys]:
         """After each number of raises. Given the round `without`, only as far as to see where the count ends."""
         found: Sequence[Buys | None] = [None] * len(raises)
         if raises and self._lanes:
-            starts = [self._start(n) for n in raises]
+            starts = self._rounded(raises)
             if without:
                 begun = self._lanes.before(without.place, starts, [without.buys[n] for n in raises])
             found = self._lanes.bought(starts, begun, self._budget if without else None)
