@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 
-from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct
+from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.equal_shares.engine import shares_of
 from micro_projects.voting.counting.equal_shares.lanes import Buys, Lanes
 from micro_projects.voting.counting.equal_shares.levels import raised
@@ -162,6 +162,18 @@ def test_starts_are_counted_only_as_far_as_to_see_where_the_count_ends(seed: int
     assert sum(len(buys.projects) for buys in found[:over] if buys) < sum(
         len(b.projects) for b in every[:over] if b
     )
+
+
+def test_explaining_takes_fewer_exact_runs_than_one_for_two_recounts() -> None:
+    counted = count(*a_round(0))
+    with called() as calls:
+        explain(counted)
+    assert 2 * calls[Shares.run.__code__] < calls[Levels.count.__code__]
+
+
+def test_starts_that_are_no_whole_amounts() -> None:
+    data, rule, ties = a_round(1)
+    check((data, replace(rule, step=Fraction(22, 3), whole=Fraction(3, 7)), ties), costs=1, voters=1)
 
 
 @pytest.mark.parametrize("cost", [29, 30])
