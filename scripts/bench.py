@@ -41,10 +41,10 @@ WHOLE = "*district.py 100,"
 BY_NAME = ("every_act", "large_acts_postgresql")
 """Those for which there is no time among the others."""
 LANES = (
-    ("acts", "evidence", "pages", "prices", "sheets", "similar", "tick", "verify", "voting_page"),
-    ("counting", "explaining", "grouping", "large_acts", "roll"),
+    ("acts", "evidence", "pages", "prices", "sheets", "similar", "voting_page", "verify", "memory"),
+    ("counting", "explaining", "grouping", "large_acts", "roll", "tick", "tables"),
 )
-"""Those that keep one core busy, in two rows of about one length. The others have the machine to themselves."""
+"""Two rows of about one length: those that keep one core busy, then two that measure no waiting. Others run alone."""
 PLAYED = (
     "sqlite-template_*",
     "template_*",
@@ -83,7 +83,7 @@ def main(wanted: list[str]) -> None:
         rundir.compile_once(Path(shared))
         folders = [Path(shared, f"played-{number}") for number in range(len(LANES))]
         with ThreadPoolExecutor(len(LANES)) as pool:
-            list(pool.map(partial(in_turn, how=", on one core of two at work"), lanes, folders))
+            list(pool.map(partial(in_turn, how=", beside another benchmark"), lanes, folders))
         in_turn([name for name in chosen if not any(name in lane for lane in lanes)], folders[0])
     print(f"\nAll of it: {(perf_counter() - began) / 60:.1f} minutes.")
     parts = ["# Results", "Made by `make bench`; how to read them: [README.md](README.md)."]
