@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from difflib import SequenceMatcher
 from unicodedata import normalize
 
-from sqlalchemy import Select, select
-
-from micro_projects.community.people.models import PersonKey, PersonSecret
 from micro_projects.community.people.queries import vault
 from micro_projects.community.people.roll.clue_rules import initials
-from micro_projects.extensions import db
-from micro_projects.statements import built_once
+from micro_projects.community.people.sealed_queries import sealed_fields
 
 KINDS = ("name", "phone", "address")
 
@@ -50,16 +46,6 @@ def mark(kind: str, value: str) -> bytes:
 def marks_of(person_ids: Collection[int]) -> dict[int, frozenset[tuple[str, bytes]]]:
     """By person, the marks of what is known of them: one statement. Erased people have none."""
     found: dict[int, set[tuple[str, bytes]]] = {person_id: set() for person_id in person_ids}
-    for person_id, kind, ciphertext, wrapped in db.session.execute(*_select_marks_of(list(set(person_ids)))):
-        if ciphertext is not None and wrapped is not None:
-            found[person_id].add((kind, mark(kind, vault().open(wrapped, kind, ciphertext))))
+    for person_id, kind, ciphertext, wrapped in sealed_fields(list(found), KINDS):
+        found[person_id].add((kind, mark(kind, vault().open(wrapped, kind, ciphertext))))
     return {person_id: frozenset(marks) for person_id, marks in found.items()}
-
-
-@built_once
-def _select_marks_of(person_ids: Sequence[int]) -> Select[int, str, bytes | None, bytes | None]:
-    return (
-        select(PersonSecret.person_id, PersonSecret.kind, PersonSecret.ciphertext, PersonKey.wrapped)
-        .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
-        .where(PersonSecret.person_id.in_(person_ids), PersonSecret.kind.in_(KINDS))
-    )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import cast
 
 from flask import current_app
@@ -40,6 +40,24 @@ def secret(person_id: int, kind: str) -> str | None:
     if row is None or row[0] is None or row[1] is None:
         return None
     return vault().open(row[1], kind, row[0])
+
+
+def sealed_fields(person_ids: Sequence[int], kinds: Sequence[str]) -> Iterator[tuple[int, str, bytes, bytes]]:
+    """Person, kind, ciphertext and wrapped key of each such field that is not erased: one statement."""
+    for person_id, kind, sealed, wrapped in db.session.execute(*_select_sealed_fields(person_ids, kinds)):
+        if sealed is not None and wrapped is not None:
+            yield person_id, kind, sealed, wrapped
+
+
+@built_once
+def _select_sealed_fields(
+    person_ids: Sequence[int], kinds: Sequence[str]
+) -> Select[int, str, bytes | None, bytes | None]:
+    return (
+        select(PersonSecret.person_id, PersonSecret.kind, PersonSecret.ciphertext, PersonKey.wrapped)
+        .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
+        .where(PersonSecret.person_id.in_(person_ids), PersonSecret.kind.in_(kinds))
+    )
 
 
 def has_two_step(person_id: int) -> bool:

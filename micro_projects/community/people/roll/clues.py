@@ -6,16 +6,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from sqlalchemy import Select, delete, exists, select, update
+from sqlalchemy import delete, exists, select, update
 
 from micro_projects import bulk
 from micro_projects.community.people import queries
-from micro_projects.community.people.models import PersonKey, PersonSecret, RollEntry
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import clue_rules, seen
 from micro_projects.community.people.roll.clue_rules import Known
 from micro_projects.community.people.roll.models import RollClue
+from micro_projects.community.people.sealed_queries import sealed_fields
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 OPENED = ("name", "phone", "national_id")
 
@@ -36,19 +36,9 @@ def opened(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
         cache(queries.vault().opener),
         {person: dict.fromkeys(OPENED, "") for person in person_ids},
     )
-    for person, kind, sealed, wrapped in db.session.execute(*_select_opened(person_ids)):
-        if sealed is not None and wrapped is not None:
-            found[person][kind] = opener(wrapped)(kind, sealed)
+    for person, kind, sealed, wrapped in sealed_fields(person_ids, OPENED):
+        found[person][kind] = opener(wrapped)(kind, sealed)
     return found
-
-
-@built_once
-def _select_opened(person_ids: Sequence[int]) -> Select[int, str, bytes | None, bytes | None]:
-    return (
-        select(PersonSecret.person_id, PersonSecret.kind, PersonSecret.ciphertext, PersonKey.wrapped)
-        .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
-        .where(PersonSecret.person_id.in_(person_ids), PersonSecret.kind.in_(OPENED))
-    )
 
 
 def known(entry: RollEntry, secrets: Mapping[str, str]) -> Known:
