@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import sys
 from collections.abc import Callable
 from datetime import datetime, time, timedelta
@@ -83,11 +84,15 @@ class Town:
             self.people[one["login"]] = walker
 
     def register(self) -> None:
-        """Residents register from the home page; the roll knows them."""
+        """Residents register from the home page; a worker confirms each, and their code opens the account."""
         for n, one in enumerate(self.told["residents"]):
             walker = Walker(self.app, self.base)
             page = walker.submit("/register", name=one["name"], national_id=one["number"], phone=one["phone"])
-            walker.submit(page, login=f"resident{n}", password=PASSWORD)
+            page = walker.submit(page, "/address", place=self.place, household="1-101")
+            code = re.findall(r'big-code"[^>]*>([^<]+)<', page.text)[0]
+            worker, waiting = self.people["worker"], f"/c/{self.place}/requests"
+            worker.submit(re.findall(rf"{waiting}/[\w-]+", worker.get(waiting).text)[0], "/confirm")
+            walker.submit(walker.submit("/activate", code=code), login=f"resident{n}", password=PASSWORD)
             self.people[f"resident{n}"] = walker
             self.clock.forward(timedelta(minutes=4))
 

@@ -42,9 +42,7 @@ def home_pages(visits, who):
 
 
 def moves_in(visits, worker, place):
-    counter.add(visits, worker, place)
-    visits.sends("", "/register", name=counter.NAME, national_id=counter.NUMBER, phone=counter.PHONE)
-    visits.sends("", "/register/password", login="xiulan", password=PASSWORD)
+    counter.open_account(visits, counter.add(visits, worker, place), "xiulan", PASSWORD)
 
 
 def test_the_frozen_roll_says_who_is_led_to_the_ballot(visits):

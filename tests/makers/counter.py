@@ -7,7 +7,10 @@ from typing import Any
 
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.activation import actions as activating
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
 
 NAME, NUMBER, PHONE = "王秀兰", "11010519491231002X", "13800138000"
 NEW_PHONE = "13900139000"
@@ -36,6 +39,22 @@ def add(visits: Visits, worker: str = "worker1", place: str = "FT-LH", **other: 
     visits.sends(worker, f"/c/{place}/roll/new", **typed | other)
     fresh()
     return people.person_with("national_id", NUMBER)
+
+
+def print_slip(person: int) -> str:
+    """The code of a new activation slip for a resident."""
+    fresh()
+    with act() as now:
+        drawn = activating.draw([person])
+        activating.put_in_force(CLOCK_ACTOR, people.entry_of(person).place_id, drawn, now)
+    return drawn[person]
+
+
+def open_account(visits: Visits, person: int, login: str, password: str) -> None:
+    """A resident opens their account with an activation slip."""
+    visits.sends("", "/activate", code=print_slip(person))
+    visits.sends("", "/activate/password", login=login, password=password)
+    fresh()
 
 
 def remove(visits: Visits, person: int) -> None:

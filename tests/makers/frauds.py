@@ -12,8 +12,8 @@ from makers.bank import Bank, Entry, csv_of
 from makers.projects import credit
 from makers.proposals import TEXT
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.identity import Newcomer
-from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.bank.models import BankLine
 from micro_projects.execution.bank.statements import match_actions
@@ -181,15 +181,18 @@ class Town(Bank):
 
     @kept
     def accounts_taken(self) -> None:
-        """With the roll's data somebody opens ten residents' accounts from one computer."""
+        """With slips that were never handed out somebody opens ten residents' accounts from one computer."""
         for n in range(10):
             said = Newcomer("何某", f"NEW000010{n}", f"1380000010{n}")
             with act() as now:
                 person = people_actions.add_person(CLOCK_ACTOR, **said._asdict(), now=now).id
                 people_actions.enrol(self.place.id, None, person, f"9-90{n}", now)
             with act() as now:
-                visitor = request_actions.VISITOR
-                request_actions.get_in(visitor, person, said, f"he{n}", "a hash", "one computer", now)
+                macs = {person: bytes([n]) * 32}
+                (slip,) = activating.let_serve(CLOCK_ACTOR, self.place.id, macs, now)
+                activating.activate(
+                    activating.HOLDER, slip.id, f"he{n}", "a hash", now, origin="one computer"
+                )
 
     def _entries(self, jobs: Sequence[Job]) -> Iterator[Entry]:
         for job in jobs:

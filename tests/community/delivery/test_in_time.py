@@ -17,8 +17,6 @@ from micro_projects.community.letters.rules import ORDINARY
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
-from micro_projects.community.people.identity import Newcomer
-from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.roll import resident_actions
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
@@ -72,9 +70,6 @@ def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provi
     worker, place = story.actor("worker1"), story.founded.place()
     with act() as at:
         activating.choose(person, "", "hash", at)
-    with story.app.test_request_context(), act() as at:
-        asking.get_in(asking.VISITOR, person, Newcomer("周一", NUMBER, PHONE), "", "other", "", at)
-    assert "凭姓名、证件号码和手机号重设过" in "".join(heard(story, provider))
     with act() as at:
         activating.issue(worker, place, drawn := activating.draw([person]), at)
     client.post("/activate", data={"code": drawn[person]})

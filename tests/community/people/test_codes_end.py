@@ -100,10 +100,11 @@ def test_a_code_ends_with_the_telephone_that_its_owner_deletes(visits):
 
 
 def test_an_unused_slip_ends_once_the_resident_is_in(visits, founded):
-    code = slip(founded, counter.add(visits))
-    assert visits.sends("", "/register", name=NAME, national_id=NUMBER, phone=PHONE).endswith("/password")
+    person = counter.add(visits)
+    code = slip(founded, person)
+    visits.sends("", "/register", name=NAME, national_id=NUMBER, phone=PHONE)
     assert serves(visits, code)
-    visits.sends("", "/register/password", login="xiulan", password=PASSWORD)
+    counter.open_account(visits, person, "xiulan", PASSWORD)
     assert not serves(visits, code)
 
 

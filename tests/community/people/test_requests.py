@@ -1,4 +1,4 @@
-"""People get in by themselves where the roll confirms it; the counter confirms the rest in one press."""
+"""Without a delivered code, opening or recovering an account needs confirmation by staff."""
 
 from __future__ import annotations
 
@@ -10,11 +10,14 @@ import pytest
 from makers import counter
 from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
+from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
+from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
@@ -57,37 +60,59 @@ def waiting(app):
         return db.session.query(PersonRequest).order_by(PersonRequest.id.desc()).first()
 
 
-@pytest.mark.each_database
-def test_whom_the_roll_confirms_is_in_at_once(client, app, resident):
-    answer = register(client, phone="138 0000 0051", national_id="new 0000001")
-    assert answer.headers["Location"] == "/register/password"
-    assert client.post("/register/password", data={"login": "在册", "password": OWN}).status_code == 303
-    assert client.get("/roll").status_code == 200
-    assert sign_in(client, "在册", OWN).status_code == 303
+def open_account(client, app, person, login="zaice"):
     with app.app_context():
-        assert queries.account("在册").person_id == resident
-
-
-def test_a_forgotten_password_the_same_way_and_the_person_is_told(client, app, resident):
-    register(client)
-    client.post("/register/password", data={"login": "zaice", "password": OWN})
-    other = app.test_client()
-    sign_in(other, "zaice", OWN)
-    register(client)
-    assert "您的账号是 zaice" in client.get("/register/password").text
-    assert client.post("/register/password", data={"password": OWN + "了"}).status_code == 303
-    assert "重设过" in client.get("/letters").text
-    assert other.get("/desk").status_code == 302
-    assert client.get("/register/password").status_code == 409  # what was typed is gone
+        code = counter.print_slip(person)
+    client.post("/activate", data={"code": code})
+    assert client.post("/activate/password", data={"login": login, "password": OWN}).status_code == 303
 
 
 @pytest.mark.parametrize(
-    "said",
-    [{"name": "何在测"}, {"national_id": "NEW0000002"}, {"phone": "13800000052"}],
+    "said", [{}, {"name": "何在测"}, {"national_id": "NEW0000002"}, {"phone": "13800000052"}]
 )
-def test_whatever_does_not_fit_gets_the_same_answer(client, resident, said):
-    assert register(client, **said).headers["Location"] == "/register/address"
-    assert client.get("/register/password").status_code == 403
+def test_personal_details_open_no_account_and_do_not_reveal_a_match(client, app, resident, said):
+    assert register(client, **said).location == "/register/address"
+    answer = client.post("/register/password", data={"login": "zaice", "password": OWN})
+    assert (answer.status_code, answer.location) == (303, "/register/address")
+    with app.app_context():
+        assert db.session.get(Account, resident) is None
+
+
+def test_a_relative_cannot_reset_the_password(client, app, resident):
+    open_account(client, app, resident)
+    relative = app.test_client()
+    register(relative)
+    relative.post("/register/password", data={"password": OWN + "了"})
+    code = ask(relative)
+    assert "还没有核对完" in relative.post("/activate", data={"code": code}).text
+    assert relative.post("/activate/password", data={"password": OWN + "了"}).status_code != 303
+    assert sign_in(relative, "zaice", OWN + "了").status_code != 303
+    assert client.get("/desk").status_code == 200
+
+
+def test_the_former_entry_points_set_no_password(client, app, resident):
+    assert client.get("/register/password").location == "/register"
+    with app.app_context(), pytest.raises(Refused) as refused, act() as at:
+        asking.get_in(asking.VISITOR, resident, Newcomer(**SAID), "zaice", "a hash", "", at)
+    assert refused.value.refusal.code == "identity_proof_needed"
+
+
+@pytest.mark.each_database
+def test_a_forgotten_password_is_reset_after_staff_confirm_and_the_owner_is_notified(client, app, resident):
+    other = app.test_client()
+    open_account(other, app, resident)
+    code = ask(client, phone="138 0000 0051", national_id="new 0000001")
+    sign_in(client, "worker1")
+    at = f"/c/FT-LH/requests/{waiting(app).token}"
+    page = client.get(at).text
+    assert "填得对不能证明是本人" in page
+    assert "拨打名册上原有的电话" in page
+    client.post(f"{at}/confirm")
+    client.post("/sign-out")
+    client.post("/activate", data={"code": code})
+    assert client.post("/activate/password", data={"password": OWN + "了"}).status_code == 303
+    assert "重设过" in client.get("/letters").text
+    assert other.get("/desk").status_code == 302
 
 
 def test_nobody_in_office_gets_in_by_what_others_know(client, app, resident):
@@ -156,8 +181,7 @@ def test_only_the_counter_of_that_community_decides(client, app, founded):
 
 
 def test_what_changed_of_oneself(client, app, resident):
-    register(client)
-    client.post("/register/password", data={"login": "zaice", "password": OWN})
+    open_account(client, app, resident)
     phone = {"phone": "13800000088", "national_id": "NEW0000009"}
     assert client.post("/account/phone", data=phone).status_code == 422
     phone["national_id"] = SAID["national_id"]
@@ -195,8 +219,7 @@ def test_what_nobody_decides_is_not_kept(client, app, clock):
 
 
 def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock, resident):
-    register(client)
-    client.post("/register/password", data={"login": "zaice", "password": OWN})
+    open_account(client, app, resident)
     assert client.post("/account/household", data={"household": "9-902"}).status_code == 303
     client.post("/sign-out")
     clock.forward(timedelta(days=60))
@@ -207,18 +230,19 @@ def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock
 
 
 def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded, clock):
+    residents = []
     with app.app_context(), act() as at:
         for n in range(10):
             said = {"name": "何某", "national_id": f"NEW000010{n}", "phone": f"1380000010{n}"}
             person = actions.add_person(CLOCK_ACTOR, **said, now=at)
             actions.enrol(places.place("FT-LH").id, None, person.id, f"9-90{n}", at)
+            residents.append(person.id)
     for n in range(10):
         if n == 9:
             with app.app_context():
                 assert same_origin([""], clock.now()) == []
             clock.forward(timedelta(minutes=20))
-        register(client, name="何某", national_id=f"NEW000010{n}", phone=f"1380000010{n}")
-        assert client.post("/register/password", data={"login": "", "password": OWN}).status_code == 303
+        open_account(client, app, residents[n % 9], login="")  # the tenth recovers the first account
     with app.app_context():
         (found,) = same_origin([""], clock.now())
         assert found.accounts == 10

@@ -24,9 +24,7 @@ pytestmark = pytest.mark.founded
 def person(visits):
     """On the roll with a telephone, and with the account xiulan."""
     made = counter.add(visits)
-    visits.sends("", "/register", name=NAME, national_id=NUMBER, phone=PHONE)
-    visits.sends("", "/register/password", login="xiulan", password=PASSWORD)
-    counter.fresh()
+    counter.open_account(visits, made, "xiulan", PASSWORD)
     return made
 
 

@@ -82,10 +82,13 @@ def let_serve(
     return made
 
 
-def activate(by: Actor, slip_id: int, login: str, password_hash: str, now: datetime) -> Account:
+def activate(
+    by: Actor, slip_id: int, login: str, password_hash: str, now: datetime, *, origin: str = ""
+) -> Account:
     """The holder of a slip chooses the password, and the account's name where there is none yet.
 
     Who printed the slip could have kept it: as after a password set by others, payments wait for some days.
+    `origin` is a keyed hash of the client's IP address, so that auditors see many codes used from one place.
     """
     permit(by, "people.activate", 0, "")
     slip = db.session.get_one(Activation, slip_id)
@@ -96,10 +99,13 @@ def activate(by: Actor, slip_id: int, login: str, password_hash: str, now: datet
     if account is not None and account.password_hash:
         place = db.session.get_one(Place, slip.place_id)
         actions.set_anew(by, place, account, password_hash, now)
+        if origin:
+            journal.write(by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin)
         url = url_for("people.account")
         calls.emit("letter", "person", [slip.person_id], say(RENEWED), url, now, at_once=True)
         return account
-    journal.write(by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id)
+    facts = {"origin": origin} if origin else {}
+    journal.write(by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts)
     return choose(slip.person_id, login, password_hash, now)
 
 

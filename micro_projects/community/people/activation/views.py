@@ -80,10 +80,11 @@ def _wrong(address: str) -> Refused:
 def choose_password() -> Any:
     """The account's name, where there is none yet, and the password."""
     slip = _ticket()
+    origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
     def choose(login: str, password_hash: str) -> Account:
         with act() as at:
-            return activating.activate(activating.HOLDER, slip.id, login, password_hash, at)
+            return activating.activate(activating.HOLDER, slip.id, login, password_hash, at, origin=origin)
 
     return choosing(slip.person_id, choose)
 

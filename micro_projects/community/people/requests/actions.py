@@ -1,4 +1,4 @@
-"""What people do by themselves where the roll confirms it, and what a worker confirms or refuses."""
+"""Residents' requests for an account or a correction, and how staff confirm or refuse them."""
 
 from __future__ import annotations
 
@@ -27,13 +27,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
-from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
+"""No longer sent; notifications stored by earlier releases still need its translation."""
 REFUSED = N_("您申请的“%(what)s”没有办成：%(reason)s")
 LAPSED = N_(
     "您申请的“%(what)s”没有办成：六十天没有人核对，您填的内容已经删除。请带身份证到社区服务窗口办理。"
@@ -43,21 +44,11 @@ LAPSED = N_(
 def get_in(
     by: Actor, person_id: int, said: Newcomer, login: str, password_hash: str, origin: str, now: datetime
 ) -> Account:
-    """Whom the roll confirms chooses a password: of a new account, or of the one whose password was forgotten.
+    """Always refuses; kept for existing callers. Use `send_code` or `ask`.
 
-    `origin` is a keyed hash of where that was done, so that many from one place can be seen.
+    Name, ID number and phone number are known to relatives, so they must not be enough to set a password.
     """
-    permit(by, "people.register", 0, "")
-    require(requests.confirmed_by_roll(said, now) == person_id, code_rules.TICKET_OVER)
-    account = db.session.get(Account, person_id)
-    known = account is not None and bool(account.password_hash)
-    account = activating.choose(person_id, login, password_hash, now)
-    act = "people.renew_password" if known else "people.register"
-    journal.write(by, act, None, now, on_behalf_of=person_id, origin=origin)
-    if known:
-        url = url_for("people.account")
-        calls.emit("letter", "person", [person_id], say(RENEWED), url, now, at_once=True)
-    return account
+    raise Refused(request_rules.PROOF_NEEDED)
 
 
 def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:

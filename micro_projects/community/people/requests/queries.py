@@ -23,9 +23,9 @@ from micro_projects.statements import built_once, in_or_below
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
-    """The resident whose identity number, name and telephone the roll holds exactly so, and who may get in by that.
+    """The resident whose identity number, name and telephone the roll holds exactly so, and who may be sent a code.
 
-    Nobody in office does, nor who signs in with a second step: they come with their document.
+    A match is no proof of identity. Role holders and accounts with two-step sign-in always go through staff.
     """
     person_id = queries.person_with("national_id", said.national_id)
     if (

@@ -1,4 +1,4 @@
-"""Somebody says who they are: the roll confirms it at once, or the counter does."""
+"""Opening or recovering an account: by a code sent to the phone on the roll, or after staff confirm it."""
 
 from __future__ import annotations
 
@@ -12,11 +12,9 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import actions, pending_files, queries
 from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.activation.choosing import choosing
-from micro_projects.community.people.activation.rules import GROUP, LENGTH, TICKET_OVER
+from micro_projects.community.people.activation.rules import GROUP, LENGTH
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.identity import Newcomer
-from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules
@@ -28,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, counting, now, pressed
+from micro_projects.web.acting import counting, now, pressed
 from micro_projects.web.answering import handle_form
 from micro_projects.web.handed import hand, handed
 from micro_projects.web.once import SentBefore
@@ -54,14 +52,15 @@ def register() -> Any:
         else:
             session.clear()
             known = requests.confirmed_by_roll(said, now())
-            if known is not None and "sms" in codes.open_channels():
+            if known is not None and codes.reached_by([known], ["sms"]):
                 with pressed() as at:
                     asking.send_code(asking.VISITOR, known, said, at)
                 return redirect(url_for("people.activate", sent=""), 303)
             session[SAID] = pending_files.keep(json.dumps(said), "register")
-            way = "people.register_address" if known is None else "people.register_password"
-            return redirect(url_for(way), 303)
-    return render_template("community/people/requests/register.html", form=form, extra=extra), status
+            return redirect(url_for("people.register_address"), 303)
+    by_sms = "sms" in codes.open_channels()
+    page = render_template("community/people/requests/register.html", form=form, extra=extra, by_sms=by_sms)
+    return page, status
 
 
 def _count(national_id: str, address: str) -> None:
@@ -85,19 +84,8 @@ def _said() -> Newcomer:
 @bp.route("/register/password", methods=["GET", "POST"])
 @allow("people.register")
 def register_password() -> Any:
-    """Whom the roll confirms chooses the password."""
-    said = _said()
-    person_id = found(requests.confirmed_by_roll(said, now()), TICKET_OVER)
-    origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
-    token = session[SAID]
-
-    def choose(login: str, password_hash: str) -> Account:
-        with act() as at:
-            account = asking.get_in(asking.VISITOR, person_id, said, login, password_hash, origin, at)
-        pending_files.drop(token)
-        return account
-
-    return choosing(person_id, choose)
+    """Earlier releases set a password here without proof of identity; the URL now leads to the next valid step."""
+    return redirect(url_for("people.register_address" if SAID in session else "people.register"), 303)
 
 
 @bp.route("/register/address", methods=["GET", "POST"])

@@ -25,6 +25,12 @@ TOO_MANY = Refusal(
     N_("请 %(minutes)d 分钟后再试；着急的，带身份证到社区服务窗口当场办。"),
     429,
 )
+PROOF_NEEDED = Refusal(
+    "identity_proof_needed",
+    N_("只凭姓名、证件号码和手机号，不能开通账号或重设密码。"),
+    N_("请带身份证到社区服务窗口领开通单。"),
+    403,
+)
 FULL = Refusal(
     "requests_full",
     N_("现在等社区核对的人很多，这一份没有交上。"),

@@ -62,7 +62,7 @@ LOOKED_AT = 500
 ROUNDS = 200
 """Newest rounds looked at: every mark of each is counted."""
 IN_WINDOW = ("proposal.submit", "proposal.support")
-BY_THE_ROLL = ("people.register", "people.renew_password")
+BY_THE_ROLL = ("people.register", "people.renew_password", "people.activate")
 
 
 class Window(NamedTuple):
@@ -363,7 +363,7 @@ def _busy(windows: Sequence[Window]) -> Select[int | None]:
 
 
 class SameOrigin(NamedTuple):
-    """A connection from which many residents' accounts were opened by what the roll says of them."""
+    """A connection from which many residents' accounts were opened or recovered."""
 
     place: str
     accounts: int
@@ -372,12 +372,13 @@ class SameOrigin(NamedTuple):
 
 
 def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
-    """Accounts opened, or passwords set anew, without a slip: by connection, known as a keyed hash. One statement."""
+    """Accounts opened or recovered, grouped by connection, known as a keyed hash. One statement."""
     every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
     for facts, place, at in db.session.execute(*_by_the_roll(paths, now - flag_rules.ORIGIN_DAYS)):
         known = canonical.load(facts.encode())
         assert isinstance(known, dict)
-        every[place, str(known["origin"])].append(at)
+        if "origin" in known:  # earlier releases recorded none for activation codes
+            every[place, str(known["origin"])].append(at)
     return [
         SameOrigin(place, len(times), times[0], times[-1])
         for (place, _), times in every.items()
