@@ -1,16 +1,23 @@
-# make run     the demo community at http://127.0.0.1:8000 (PORT=… for another port)
-# make test    every test            make check   style, types, imports, templates, translations
-# make tour    one whole cycle       make bench   the figures of benchmarks/README.md
-# make lock    take newer packages   make clean   forget what was made (var/ stays)
+# make run               serve the demo at http://127.0.0.1:8000 (PORT=… for another port)
+# make tour              play one full cycle with a fast clock
+# make test              run the fast tests; needs only Python (TESTS=tests/voting for one folder)
+# make test-integration  run long scenarios, browser, fault, migration and PostgreSQL tests
+# make test-all          run both tiers, and repeat the business scenarios on PostgreSQL
+# make check             lint, type-check, and check imports, templates and translations
+# make bench             run the benchmarks (ONLY=… for one)
+# make lock              update the lock files from requirements/*.in
+# make clean             remove .venv and caches; data in var/ stays
 PORT ?= 8000
 export PORT
 PYTHON ?= python3
 BIN = .venv/bin
 TESTS ?= tests
 PAGES = tests/browser/test_pages.py tests/browser/test_main_paths.py
+# Two workers: with more, the browser tests starve each other on small machines.
+PYTEST = $(BIN)/python -m pytest -n 2 --dist loadgroup --no-loadscope-reorder
 CODE = micro_projects config.py $(wildcard wsgi.py)
 
-.PHONY: setup setup-test run test test-pages check tour bench lock audit clean
+.PHONY: setup setup-test run test test-integration test-all test-pages check tour bench lock audit clean
 .DEFAULT_GOAL = run
 
 setup:
@@ -22,16 +29,19 @@ setup-test:
 run: setup
 	@MICRO_PROJECTS_DEMO=1 exec $(BIN)/micro-projects serve
 
-# One database server and two workers: with more, the browser's tests starve each other on small machines.
-test:
-	@echo "First what the tests need: requirements/test.txt, a browser with a Chinese font."
-	@$(MAKE) --no-print-directory setup-test
-	@sh scripts/system_packages.sh browser
-	@$(BIN)/python -m pytest -n 2 --dist loadgroup --no-loadscope-reorder --durations=20 $(TESTS)
+test: setup-test
+	@$(PYTEST) --tier fast $(TESTS)
 
-# Only the tests that look at every page, and walk the main paths, in a real browser.
+# These two need a browser, PostgreSQL and more: see scripts/system_packages.sh.
+test-integration: setup-test
+	@$(PYTEST) --tier integration --durations=20 $(TESTS)
+
+test-all: setup-test
+	@$(PYTEST) --tier all --durations=20 $(TESTS)
+
+# Only the browser tests that visit every page and walk the main paths.
 test-pages:
-	@$(MAKE) --no-print-directory test TESTS="$(PAGES)"
+	@$(MAKE) --no-print-directory test-all TESTS="$(PAGES)"
 
 check: setup-test
 	$(BIN)/python -m ruff check .
@@ -44,7 +54,7 @@ check: setup-test
 	$(BIN)/python -m bandit --quiet --recursive --severity-level medium --configfile pyproject.toml $(CODE)
 	@$(MAKE) --no-print-directory audit
 
-# Known holes in what we build on. A warning: it is no fault of the change at hand, and needs the network.
+# Known vulnerabilities in dependencies. Only a warning: it needs the network and is unrelated to the change.
 audit: setup-test
 	@sh scripts/audit.sh
 

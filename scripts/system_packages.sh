@@ -1,8 +1,8 @@
 #!/bin/sh
-# What the tests want from the machine itself: a browser, a Chinese font, PostgreSQL with PgBouncer and a clock, nginx,
-# venv, SeaweedFS as S3-compatible storage.
-# Installs on Debian as root, saying so; elsewhere says what is missing and goes on: those tests are skipped, aloud.
-#   scripts/system_packages.sh browser postgres nginx venv storage
+# Install the programs that `make test-integration` needs: Chromium and a Chinese font, PostgreSQL with PgBouncer
+# and libfaketime, nginx, venv, SeaweedFS (S3-compatible storage) and systemd-analyze.
+# Installs as root on Debian. Elsewhere it lists what is missing, and the tests that need it are skipped.
+#   scripts/system_packages.sh browser postgres nginx venv storage systemd
 set -u
 
 wanted=""
@@ -39,6 +39,9 @@ for part in "$@"; do
                 command -v $python >/dev/null 2>&1 || continue
                 $python -c 'import ensurepip, venv' >/dev/null 2>&1 || { wanted="$wanted python3-venv" && break; }
             done
+            ;;
+        systemd)
+            command -v systemd-analyze >/dev/null 2>&1 || wanted="$wanted systemd"
             ;;
         storage)
             # Not in Debian.

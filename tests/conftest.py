@@ -40,6 +40,7 @@ from support import (
     quick,
     rundir,
     swallowed,
+    tiers,
 )
 from support import founded as founded_support
 from support import year as year_support
@@ -47,6 +48,7 @@ from support.browser import browser, listening, live_server, page
 from support.client import Client
 from support.databases import KINDS, Databases
 from support.kept import Stand
+from support.programs import report_missing
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -72,6 +74,36 @@ hypothesis_settings.load_profile("ours")
 # -- the run: one folder shared by its workers, made and removed by whoever starts them -----------------
 
 _RUN = pytest.StashKey[Path]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption(
+        "--tier",
+        choices=(*tiers.TIERS, "all"),
+        help="which tests to run (default: fast, or every test below the paths given)",
+    )
+
+
+def _selected_tier(config: pytest.Config) -> str:
+    return config.getoption("tier") or ("fast" if config.args == config.getini("testpaths") else "all")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Spare the fast tier the import of folders that hold none of its tests."""
+    skipped = (
+        _selected_tier(config) == "fast" and tiers.find_folder(collection_path) in tiers.INTEGRATION_FOLDERS
+    )
+    return skipped or None
+
+
+def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
+    selected = _selected_tier(config)
+    kept, dropped = [], []
+    for item in items:
+        tier = tiers.choose_tier(tiers.find_folder(item.path), {mark.name for mark in item.iter_markers()})
+        (kept if selected in (tier, "all") else dropped).append(item)
+    config.hook.pytest_deselected(items=dropped)
+    items[:] = kept
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -101,8 +133,9 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> Iterator[None]:
-    """Before the workers' groups are read, each file is one; after they were shuffled, what takes long comes first."""
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Iterator[None]:
+    """Select the tier, keep each file on one worker, and start with the long tests."""
+    _deselect_other_tiers(config, items)
     order.grouped(items)
     yield
     items[:] = order.arranged(items)
@@ -115,17 +148,29 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
-    """After the whole suite: a kind of disclosure or act that no test made, or a form that none sent, is a failure."""
+    """Fail a complete run in which some disclosure kind, audited action or form was never exercised.
+
+    CI runs two tiers separately. The fast tier writes what it did not reach to the file named by
+    `UNEXERCISED_FILE`, and the integration tier must reach all of that.
+    """
     config = session.config
-    whole = config.args == config.getini("testpaths") and not (
+    unfiltered = config.args == config.getini("testpaths") and not (
         config.option.keyword or config.option.markexpr or config.option.collectonly
     )
-    if not whole or exitstatus or hasattr(config, "workerinput"):
+    tier, handover = _selected_tier(config), os.environ.get("UNEXERCISED_FILE")
+    checked = tier == "all" or (handover and tier != "postgres")
+    if not unfiltered or not checked or exitstatus or hasattr(config, "workerinput"):
         return
-    unmade = {f"the disclosure {kind}" for kind in disclosed.never_made(config.stash[_RUN])}
-    if missing := unmade | pressed.never_done(config.stash[_RUN]):
+    missing = {f"the disclosure {kind}" for kind in disclosed.never_made(config.stash[_RUN])}
+    missing |= pressed.never_done(config.stash[_RUN])
+    if tier == "fast":
+        Path(handover).write_text("\n".join(missing), encoding="utf-8")
+        return
+    if tier == "integration":
+        missing &= set(Path(handover).read_text(encoding="utf-8").splitlines())
+    if missing:
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
-        config.get_terminal_writer().line(f"\nno test comes to {', '.join(sorted(missing))}", red=True)
+        config.get_terminal_writer().line(f"\nno test exercises {', '.join(sorted(missing))}", red=True)
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
@@ -151,9 +196,9 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Say what is missing instead of failing for it."""
+    """Skip PostgreSQL tests, or fail them in CI, when its binaries are missing."""
     if item.get_closest_marker("postgres") and postgres.binaries() is None:
-        pytest.skip("PostgreSQL's binaries are not installed (Debian: postgresql)")
+        report_missing("PostgreSQL's binaries are not installed (Debian: postgresql)")
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -23,7 +23,12 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.web.acting import act
 from support.overtaken import carry_out, job_of, overtaken
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [
+    pytest.mark.founded,
+    pytest.mark.each_database,
+    pytest.mark.integration,
+    pytest.mark.database_specific,
+]
 
 
 @pytest.fixture

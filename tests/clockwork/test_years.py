@@ -18,6 +18,8 @@ from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.acting import now
 from support.statements import counted
 
+pytestmark = pytest.mark.integration
+
 PAST = "2020-01-01 00:00:00.000000"
 OWN = object()
 """The row's number, which is also the key of the rows that belong to it."""

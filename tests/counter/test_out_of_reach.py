@@ -35,7 +35,7 @@ from micro_projects.proposals.screening import actions as screening
 from micro_projects.proposals.versions import queries as versions
 from micro_projects.web.acting import act
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from support.founded import PASSWORD
 from support.statements import counted
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 COUNTER = "/c/FT-LH/counter"
 

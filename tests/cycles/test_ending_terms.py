@@ -17,7 +17,7 @@ from support.desks import desk_lines
 from support.statements import counted
 from support.terms import takes_office
 
-pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
+pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside"), pytest.mark.integration]
 NEW_YEAR = "2027年1月1日"
 
 

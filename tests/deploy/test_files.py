@@ -11,6 +11,7 @@ import pytest
 
 from config import WrongSetting, from_environment
 from support.code import ROOT
+from support.programs import report_missing
 
 DEPLOY = ROOT / "deploy"
 UNITS = sorted((DEPLOY / "etc" / "systemd" / "system").iterdir())
@@ -19,7 +20,7 @@ PROGRAM = "/opt/micro-projects/bin/micro-projects"
 
 def test_systemd_takes_the_units(tmp_path: Path) -> None:
     if shutil.which("systemd-analyze") is None:
-        pytest.skip("systemd-analyze is not installed (Debian: systemd)")
+        report_missing("systemd-analyze is not installed (Debian: systemd)")
     program = tmp_path / "program"
     program.write_text("#!/bin/sh\n")
     program.chmod(0o755)

@@ -19,6 +19,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.acting import act
 from support import pooler, postgres
+from support.programs import report_missing
 from support.voting import Story
 
 
@@ -68,7 +69,7 @@ def way(request: pytest.FixtureRequest, run_folder: Path) -> Iterator[Path]:
         yield server / ".s.PGSQL.5432"
         return
     if pooler.program() is None:
-        pytest.skip("PgBouncer is not installed (Debian: pgbouncer)")
+        report_missing("PgBouncer is not installed (Debian: pgbouncer)")
     with pooler.running(run_folder, server) as socket:
         yield socket
 

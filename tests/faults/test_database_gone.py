@@ -27,6 +27,7 @@ from support import founded as founded_support
 from support import postgres, server_clock
 from support.client import Client
 from support.databases import Databases
+from support.programs import report_missing
 
 NEW = "/c/FT-LH/2026/proposals/new"
 LONG = "楼道里的灯坏了三个月，老人晚上不敢下楼。" * 90
@@ -175,7 +176,7 @@ class TestStopped:
         heals(app, resident, before)
         assert tick(app) == 0
         if set_clock is None:
-            pytest.skip("it came back; there is no clock to set here (Debian: libfaketime)")
+            report_missing("it came back; there is no clock to set here (Debian: libfaketime)")
         for offset in ("-8h", "+8h", "+0"):
             with app.app_context(), act() as at:
                 shown = text("SELECT clock_timestamp()")

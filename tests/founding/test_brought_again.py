@@ -19,7 +19,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 from support.first_day import staff, workbook
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def bring(visits: Visits, term: str, role: str = "财务", place: str = "福田坊街道") -> str:

@@ -31,6 +31,8 @@ from micro_projects.web.acting import act, now
 from support.client import Client
 from support.first_day import NOTICE, PLACES, TERM, council, identity, office_workbook, staff, workbook
 
+pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+
 
 def found() -> actions.Founded:
     plan, _ = queries.planned(read_workbook(office_workbook()), now())
@@ -43,6 +45,7 @@ def count(table: type) -> int:
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_everything_in_one_act(inside: Flask) -> None:
     made = found()
     administrator = people.actor(made.administrator, now())
@@ -74,6 +77,7 @@ def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Fla
     assert plan().begun(date(2026, 3, 2))[0] == plan()
 
 
+@pytest.mark.fast
 def test_only_once_and_not_without_an_administrator(inside: Flask) -> None:
     plan, _ = queries.planned(read_workbook(workbook({"人员": staff([("社工", "青禾区")])})), now())
     with pytest.raises(Refused) as refused, act() as at:

@@ -16,7 +16,7 @@ from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.web.acting import act
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 def put(app, clock, *things):

@@ -16,7 +16,7 @@ from micro_projects.kernel.finding import Finding
 from support.ballot import stamp
 from support.work import at_most
 
-pytestmark = [pytest.mark.played, pytest.mark.slow]
+pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.database_specific]
 
 CORRUPTIONS: dict[str, str] = {
     # what somebody with the database file could write once the guards are gone

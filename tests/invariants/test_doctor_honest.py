@@ -20,7 +20,7 @@ from micro_projects.web.acting import act, now
 from support import examined, papers
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 def withhold_newest(founded, kind: str) -> None:

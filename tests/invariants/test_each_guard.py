@@ -21,6 +21,8 @@ from micro_projects.extensions import MACHINES, TRIGGERS, Base, Trigger
 from support.databases import Databases
 from support.lawful import DAYS, Row, checks, insert, like, row
 
+pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+
 packages.load_models()
 TABLES = Base.metadata.tables
 TESTS = Path(__file__).parents[1]

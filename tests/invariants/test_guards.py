@@ -11,7 +11,7 @@ from sqlalchemy.exc import DatabaseError
 
 from micro_projects.extensions import TRIGGERS, db
 
-pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.each_database]
+pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.each_database, pytest.mark.database_specific]
 
 NOW = "'2027-01-01 00:00:00'"
 REFUSED: dict[str, tuple[str, str]] = {

@@ -24,6 +24,8 @@ from micro_projects.neighbourhood.checks import solved_by_reporter
 from micro_projects.neighbourhood.models import Matter
 from micro_projects.web.acting import act
 
+pytestmark = pytest.mark.integration
+
 
 @contextmanager
 def refused(code: str):
@@ -42,6 +44,7 @@ def told(works: Reported, login: str, words: str) -> bool:
     return any(words in msgid for msgid in db.session.scalars(query))
 
 
+@pytest.mark.fast
 def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Reported) -> None:
     matter = in_use.report()
     assert (matter.kind, matter.office, matter.state) == ("defect", "contractor", "dispatched")
@@ -66,6 +69,7 @@ def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Repo
     assert calls("firm_defects", "contractor", matter.firm_id) == (1, 1, 0)
 
 
+@pytest.mark.fast
 def test_no_reply_counts_as_neither(in_use: Reported) -> None:
     matter = in_use.answer(in_use.report(), "contractor1")
     in_use.pass_days(90)  # down for three months: asked once, and given its time to reply
@@ -104,6 +108,7 @@ def test_what_is_late_goes_one_level_up_once_however_long_the_pause(in_use: Repo
     assert in_use.answer(in_use.read(matter), "district").state == "answered"
 
 
+@pytest.mark.fast
 def test_money_and_honesty_never_go_to_who_is_concerned(in_use: Reported) -> None:
     matter = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
     assert (matter.kind, matter.office) == ("concern", "affairs")

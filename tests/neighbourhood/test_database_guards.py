@@ -9,7 +9,7 @@ from sqlalchemy.exc import DBAPIError
 from makers.matters import Reported
 from micro_projects.extensions import db
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.database_specific]
 
 
 def sql(statement: str, **values: object) -> None:

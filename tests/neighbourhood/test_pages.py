@@ -24,6 +24,8 @@ from micro_projects.neighbourhood.models import Matter
 from support.founded import PASSWORD
 from support.statements import counted
 
+pytestmark = pytest.mark.integration
+
 
 def signed_in(client, login: str):
     client.post("/sign-out")

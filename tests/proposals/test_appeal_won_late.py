@@ -18,7 +18,7 @@ from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def appealed(story: Story) -> Proposal:

@@ -27,7 +27,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.show import moment
 from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def overdue() -> list[str | None]:

@@ -43,7 +43,7 @@ from micro_projects.web.sentence import say
 from micro_projects.web.show import last_minute
 from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BETTER = replace(TEXT, wish="装两张座椅，靠墙放。", estimate=Money.yuan(9_000))
 YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")

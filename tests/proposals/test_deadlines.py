@@ -25,7 +25,7 @@ from micro_projects.web.show import last_minute
 from support.desks import desk_lines
 from support.founded import PASSWORD
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
 AHEAD = timedelta(days=Pack().convene_days)

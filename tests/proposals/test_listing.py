@@ -10,7 +10,7 @@ from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.web.acting import act
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
 def listed(story, states=(), after=0, limit=10):

@@ -14,7 +14,7 @@ from micro_projects.proposals.screening import actions as screening
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_the_last_of_many_reaches_every_desk(story, client):

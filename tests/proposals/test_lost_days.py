@@ -23,7 +23,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUR = timedelta(hours=1)
 
 

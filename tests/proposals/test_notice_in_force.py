@@ -33,7 +33,7 @@ from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

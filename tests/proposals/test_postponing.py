@@ -24,7 +24,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 PLANNED = timedelta(days=21)
 
 

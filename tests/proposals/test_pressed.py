@@ -20,7 +20,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.walker import Walker
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.conditions.queries import freeze_by
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def heard(story: Story) -> list[str]:

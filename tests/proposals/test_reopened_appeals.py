@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions
 from micro_projects.web.acting import act
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 @pytest.mark.parametrize("appeals", [True, False])

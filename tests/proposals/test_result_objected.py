@@ -33,7 +33,7 @@ from micro_projects.web.sentence import fill
 from support import examined, voids
 from support.voting import CONDITIONS, Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

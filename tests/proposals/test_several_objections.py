@@ -19,7 +19,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 from support.statements import VISITOR, counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUSEMATE, NEIGHBOUR = "resident02", "resident03"
 
 

@@ -19,7 +19,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.acting import act
 from support.statements import VISITOR, counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 OTHER = replace(TEXT, title="东门口加装夜间照明")
 
 

@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.web.acting import act
 from support import examined
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def withhold(story: Story, proposal: Proposal, words: str, *more: str, kind: str = "D1") -> None:

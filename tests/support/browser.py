@@ -13,6 +13,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from support.programs import report_missing
+
 if TYPE_CHECKING:
     from flask import Flask
     from playwright.sync_api import Browser, ConsoleMessage, Page, Request
@@ -62,7 +64,7 @@ def browser() -> Iterator[Browser]:
     """One Chromium per worker."""
     path = chromium()
     if path is None:
-        pytest.skip("no Chromium is installed (Debian: chromium fonts-noto-cjk)")
+        report_missing("no Chromium is installed (Debian: chromium fonts-noto-cjk)")
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:

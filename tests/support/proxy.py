@@ -18,6 +18,7 @@ import httpx
 import pytest
 
 from support.code import ROOT
+from support.programs import report_missing
 
 SITE = ROOT / "deploy" / "etc" / "nginx" / "conf.d" / "micro-projects.conf"
 SEVERAL = ROOT / "docs" / "several-machines.md"
@@ -106,7 +107,7 @@ def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
     """Start it; it listens once the command returned."""
     program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
     if program is None:
-        pytest.skip("nginx is not installed (Debian: nginx-light)")
+        report_missing("nginx is not installed (Debian: nginx-light)")
     made = Proxy(folder, *upstream)
     certified(folder)
     subprocess.run(

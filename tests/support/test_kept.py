@@ -27,7 +27,7 @@ from support import kept, naming, rundir
 from support.databases import Databases
 from support.kept import Stand
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 class Story:

@@ -18,6 +18,8 @@ from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 CYCLE, FIRST = "/c/FT-LH/2026", "/rounds/FT-LH-2026-R1"
 
 

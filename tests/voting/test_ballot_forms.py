@@ -16,6 +16,8 @@ from micro_projects.voting.rounds.ballot_rules import Terms
 from support.client import Client
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 COSTS = {"a": 40, "b": 30, "c": 50}
 
 

@@ -14,6 +14,8 @@ from support.client import Client
 from support.statements import counted
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 SignIn = Callable[[str], None]
 DOT = re.compile(r'<a class="map-dot" href="#p-([^"]+)"><title>(\d+) ([^<]+)</title>')
 

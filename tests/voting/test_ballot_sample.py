@@ -27,6 +27,8 @@ from support import papers, voids
 from support.terms import takes_office
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 @pytest.fixture
 def closed(voting: Story) -> Story:

@@ -20,7 +20,7 @@ from micro_projects.web.together import together, waiting
 from support.crowd import PATIENCE, at_once, codes
 from support.voting import Story
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.database_specific]
 
 
 def sent(story: Story, login: str, *chosen: str) -> Sent:

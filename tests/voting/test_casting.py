@@ -19,6 +19,8 @@ from micro_projects.web.acting import act
 from support.crowd import PATIENCE
 from support.voting import Story
 
+pytestmark = pytest.mark.database_specific
+
 
 def refused(story: Story, login: str, *codes: str) -> str:
     with pytest.raises(Refused) as caught:

@@ -20,6 +20,8 @@ from micro_projects.voting.counting.rules import RULES
 from micro_projects.voting.counting.why.could_change import Assignment, Verdict, could_change
 from micro_projects.voting.counting.why.score_reach import Allowed
 
+pytestmark = pytest.mark.integration
+
 CODES = ("甲", "乙", "丙", "丁")
 GREEDY = tuple(name for name in RULES if name.startswith("greedy"))
 

@@ -39,6 +39,8 @@ from micro_projects.web.show import last_minute, moment
 from support.desks import desk_lines
 from support.voting import CONDITIONS, Story
 
+pytestmark = pytest.mark.integration
+
 NOW_KINDS = select(LogEntry.kind).order_by(LogEntry.log_id, LogEntry.index)
 
 
@@ -46,6 +48,7 @@ def states() -> dict[str, str]:
     return {p.title: p.state for p in db.session.scalars(select(Proposal))}
 
 
+@pytest.mark.fast
 def test_what_is_frozen_is_disclosed_and_hashed(frozen: Story) -> None:
     round_ = frozen.round
     assert round_.code == "FT-LH-2026-R1"
@@ -112,6 +115,7 @@ def test_a_vote_that_is_extended_hours_late_has_all_its_days_from_then(voting: S
 
 
 @pytest.mark.parametrize("few", [500, 1], ids=["in one act", "by the clock"])
+@pytest.mark.fast
 def test_too_few_extends_once_then_the_council_resolves(voting: Story, monkeypatch, few: int) -> None:
     monkeypatch.setattr(round_actions, "FEW", few)
     monkeypatch.setattr(opening, "AT_ONCE", few)

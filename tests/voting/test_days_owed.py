@@ -17,6 +17,8 @@ from support.client import Client
 from support.statements import counted
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 HOUR, OWED = timedelta(hours=1), "耽误的时间还要补上"
 
 

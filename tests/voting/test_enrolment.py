@@ -28,7 +28,7 @@ from support.client import Client
 from support.statements import counted
 from support.voting import Story
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 Roll = tuple[set[int], dict[int, int]]
 """Who votes, and who under whom."""
 

@@ -12,6 +12,8 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds import queries, record_content
 from support.voting import Story
 
+pytestmark = pytest.mark.database_specific
+
 
 @pytest.mark.each_database
 def test_the_straight_way(voting: Story) -> None:

@@ -19,6 +19,8 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.web.acting import act
 from support.statements import VISITOR, counted
 
+pytestmark = pytest.mark.integration
+
 
 def object_to(story, proposal, kind, who="resident20"):
     """Somebody objects to a proposal's notice; the objection's code."""

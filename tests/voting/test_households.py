@@ -31,6 +31,8 @@ from support import papers
 from support.client import Client
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 @pytest.fixture
 def voting(story: Story) -> Story:

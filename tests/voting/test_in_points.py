@@ -13,6 +13,8 @@ from micro_projects.voting.rounds import actions
 from micro_projects.web.acting import act
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 POINTS = {"ranked": (36, 30), "points": (108, 24)}
 """Of the project that twelve put first, and of the one that all fifteen put last."""
 

@@ -30,7 +30,7 @@ from micro_projects.web.acting import act
 from support import papers
 from support.voting import Story
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 
 def joined(story: Story, *logins: str) -> str:

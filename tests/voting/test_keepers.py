@@ -33,6 +33,8 @@ from support.keepers import LOGINS, confirm, frozen, opened, take
 from support.papers import entry_of, handed_in, leave_office
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 def give_back(story: Story, login: str, typed: str) -> None:
     with act() as now:

@@ -16,6 +16,8 @@ from support.keepers import confirm, frozen, opened, take
 from support.papers import leave_office
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 def test_pages_and_sheets_name_the_earliest_closing_that_is_left(story: Story, client, sign_in) -> None:
     kept = frozen(story)

@@ -10,6 +10,8 @@ from micro_projects.web.acting import act
 from support import voids
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 def test_the_communitys_page_leads_to_last_years_vote_proposals_and_projects(voting: Story, client) -> None:
     opened(voting.founded, voting.clock.now(), year=2027)

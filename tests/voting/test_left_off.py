@@ -32,6 +32,8 @@ from support import voids
 from support.statements import VISITOR, counted
 from support.voting import CONDITIONS, Story
 
+pytestmark = pytest.mark.integration
+
 
 def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
     with act() as now:

@@ -23,7 +23,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.voting import Story
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 
 def voted(story: Story, rule: str, first: int, second: int) -> None:

@@ -16,6 +16,8 @@ from micro_projects.voting.rounds import queries
 from micro_projects.web.acting import act
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 BLANK = "0"
 
 

@@ -18,6 +18,8 @@ from micro_projects.voting.rounds import queries, rules
 from micro_projects.web.acting import act
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 CAPS = {"service": 60_000_00, "goods": 60_000_00, "works": 60_000_00}
 
 

@@ -14,6 +14,8 @@ from micro_projects.voting.rounds import queries, record_content
 from support.client import Client
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 SignIn = Callable[[str], None]
 
 

@@ -20,6 +20,8 @@ from support import papers
 from support.statements import counted
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 PAPER = "/rounds/FT-LH-2026-R1/paper"
 
 

@@ -16,6 +16,8 @@ from support import papers
 from support.crowd import PATIENCE
 from support.voting import Story
 
+pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+
 
 @pytest.mark.each_database
 def test_one_voter_and_one_stub_are_used_once(voting: Story, app: Flask) -> None:

@@ -22,6 +22,8 @@ from micro_projects.web.acting import act
 from support import papers
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 def code_of(did: Callable[[], object]) -> str:
     with pytest.raises(Refused) as no:

@@ -25,6 +25,8 @@ from support.statements import counted
 from support.voting import Story
 from support.work import at_most
 
+pytestmark = pytest.mark.integration
+
 
 def xlsx(*rows: tuple[Any, ...]) -> bytes:
     book = openpyxl.Workbook()

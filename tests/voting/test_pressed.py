@@ -19,6 +19,8 @@ from support import papers
 from support.voting import Story
 from support.walker import Walker
 
+pytestmark = pytest.mark.integration
+
 PASSWORD = "a password for tests only"
 ROUND = "/rounds/FT-LH-2026-R1"
 PAPER = f"{ROUND}/paper"

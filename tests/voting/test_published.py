@@ -30,6 +30,8 @@ from micro_projects.web.acting import act
 from support.code import ROOT
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 SMALL = """META
 key;value
 budget;100

@@ -25,6 +25,8 @@ from micro_projects.web.acting import act
 from support import papers
 from support.voting import Story
 
+pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
+
 
 def disclosed(story: Story, kind: str) -> list[dict[str, object]]:
     """The machine form of what the round disclosed of a kind, oldest first."""

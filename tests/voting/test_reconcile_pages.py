@@ -20,6 +20,8 @@ from support.client import Client
 from support.statements import counted
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 SignIn = Callable[[str], None]
 SIGNED_OUT, SIGNED_IN = 8, 12
 

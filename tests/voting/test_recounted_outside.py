@@ -26,6 +26,8 @@ from micro_projects.voting.rounds import actions, queries
 from micro_projects.web.acting import act
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 ROUNDS: list[dict[str, Any]] = [
     {"ballot_form": "approval", "rule": "mes_add1+greedy", "add_step": 7_00},
     {"ballot_form": "ranked", "rule": "greedy_no_skip", "ballot_choices": 3},

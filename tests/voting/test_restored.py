@@ -34,6 +34,8 @@ from support import ballot, keepers
 from support.databases import Databases
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 DAY = timedelta(days=1)
 BackUp = Callable[[Story], Callable[[], AbstractContextManager[Story]]]
 

@@ -23,6 +23,8 @@ from support.statements import counted
 from support.voting import Story
 from support.work import called
 
+pytestmark = pytest.mark.integration
+
 HEAD = """META
 key;value
 description;A round

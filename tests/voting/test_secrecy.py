@@ -33,6 +33,8 @@ from support.keepers import frozen as frozen_with_keepers
 from support.keepers import opened
 from support.voting import Story
 
+pytestmark = pytest.mark.database_specific
+
 
 def key_file(story: Story) -> Path:
     return story.app.extensions["settings"].keys / "rounds" / f"{story.round.code}.key"

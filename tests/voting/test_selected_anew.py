@@ -13,7 +13,7 @@ from support import voids
 from support.plain_sql import refused
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -21,6 +21,8 @@ from micro_projects.web.acting import act
 from support import voids
 from support.voting import CONDITIONS, Story
 
+pytestmark = pytest.mark.integration
+
 
 def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
     """One is on the ballot; the other was still deliberated when that was fixed."""

@@ -11,6 +11,8 @@ from micro_projects.extensions import db
 from micro_projects.voting.rounds import letters
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 
 def outcomes_told() -> list[str]:
     query = select(Letter.msgid).where(Letter.msgid.in_((letters.SELECTED, letters.NOT_FUNDED)))

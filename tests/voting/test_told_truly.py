@@ -24,6 +24,8 @@ from micro_projects.web.show import ZONE
 from support import papers
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 FRONT = ("/", "/c/FT-LH", "/c/FT-LH/2026")
 RECEIVED = "选票已经收到"
 ASKS_FOR_VOTES = (

@@ -20,7 +20,7 @@ from micro_projects.web.sentence import say
 from support.statements import counted
 from support.voting import Story
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 
 def uphold(story: Story, notice: Notice, against, outcome: str, answer: str = "属实。", who="resident02"):

@@ -22,6 +22,8 @@ from micro_projects.web.show import short_day
 from support import papers, voids
 from support.voting import CONDITIONS, Story
 
+pytestmark = pytest.mark.integration
+
 
 def test_an_objection_to_a_void_rounds_result_leaves_the_next_round_alone(voting: Story) -> None:
     a, _b, c = voting.codes

@@ -18,6 +18,8 @@ from support.client import Client
 from support.statements import counted
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 SignIn = Callable[[str], None]
 LINES = [
     BallotLine(1, "R-001", "夜间照明", Money.yuan(45_000), "", "works", "第2网格东门"),

@@ -16,7 +16,7 @@ from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.acting import act
 from support.plain_sql import refused
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize("how", ["fact", "letter"])

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
+
 from micro_projects.extensions import db
 from micro_projects.voting import week
 from micro_projects.voting.booths import actions as booth_actions
@@ -15,6 +17,8 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.acting import act
 from support import papers, voids
 from support.voting import Story
+
+pytestmark = pytest.mark.integration
 
 
 def due(story: Story, login: str) -> set[str]:

@@ -19,6 +19,8 @@ from micro_projects.web.acting import act
 from support import examined
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 RECORDS = ("records.csv", "records.pb", "round.json")
 
 

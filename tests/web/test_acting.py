@@ -14,6 +14,8 @@ from micro_projects.extensions import db, once_written
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 
+pytestmark = pytest.mark.database_specific
+
 
 @pytest.mark.founded
 @pytest.mark.each_database

@@ -10,7 +10,12 @@ from micro_projects import migrating
 from micro_projects.demo import filling
 from micro_projects.extensions import db
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [
+    pytest.mark.founded,
+    pytest.mark.each_database,
+    pytest.mark.integration,
+    pytest.mark.database_specific,
+]
 
 
 def test_what_was_broken_off_is_forgotten_and_can_be_begun_anew(app: Flask, founded: None) -> None:

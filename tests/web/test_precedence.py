@@ -14,7 +14,7 @@ from micro_projects import precedence
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.each_database
+pytestmark = [pytest.mark.each_database, pytest.mark.database_specific]
 LONG = 30
 
 

@@ -18,6 +18,8 @@ from micro_projects.web import seats
 from micro_projects.web.seats import SEATS, Seated, seat
 from support.work import called
 
+pytestmark = pytest.mark.database_specific
+
 
 @pytest.fixture(autouse=True)
 def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -30,7 +30,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.web.acting import act
 from micro_projects.web.unchanged import CHANGED, SHOWN
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 TOLD = "和您看到的不一样了"
 
 

@@ -16,6 +16,8 @@ from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.statements import Compiled, another, built_once, in_or_below, starts_with
 
+pytestmark = pytest.mark.database_specific
+
 
 def test_built_once_asked_often(inside):
     built = []

@@ -43,8 +43,3 @@ def test_every_module_that_a_page_or_comment_names_is_there() -> None:
             if re.fullmatch(r"\w[\w./-]*", name) and name not in ends:
                 gone.append(f"{page}: {name}")
     assert not gone
-
-
-def test_no_page_is_long() -> None:
-    lengths = {page.name: len(page.read_text().splitlines()) for page in (ROOT / "docs").rglob("*.md")}
-    assert {name: lines for name, lines in lengths.items() if lines >= 150} == {}

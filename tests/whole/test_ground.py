@@ -8,6 +8,8 @@ from sqlalchemy import create_engine, text
 from support.databases import Databases
 from support.pages import faults
 
+pytestmark = pytest.mark.database_specific
+
 HEADERS = {"Content-Security-Policy": "default-src 'none'"}
 PAGE = '<!doctype html><html lang="zh-CN"><head><title>公示</title></head><body><h1>公示</h1>{}</body></html>'
 

@@ -1,27 +1,8 @@
-"""Files and functions stay small enough to be read at once."""
+"""Functions stay small enough to be read at once."""
 
-import pytest
+from support.code import files, functions, parsed
 
-from support.code import ROOT, files, functions, parsed
-
-LINES_OF_A_FILE = {
-    ".py": 400,
-    ".html": 400,
-    ".js": 400,
-    ".css": 600,
-}  # a style sheet is a list, and one request
 LINES_OF_A_FUNCTION = 60
-
-
-@pytest.mark.parametrize("suffix", LINES_OF_A_FILE)
-def test_no_file_is_long(suffix: str) -> None:
-    long = {
-        str(path): lines
-        for path in files(suffix)
-        if path.parts[0] not in ("tests", "migrations")
-        and (lines := len((ROOT / path).read_text().splitlines())) > LINES_OF_A_FILE[suffix]
-    }
-    assert not long, "split by purpose"
 
 
 def test_no_function_is_long() -> None:

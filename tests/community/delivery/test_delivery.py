@@ -31,7 +31,7 @@ from support.people import People
 from support.statements import counted
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

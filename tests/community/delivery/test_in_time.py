@@ -37,7 +37,7 @@ from micro_projects.web.sentence import say
 from micro_projects.web.show import ZONE
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 PHONE, NUMBER = "13900000001", "11010519491231002X"
 ANSWER = "请在%(until)s以前答复。"
 

@@ -17,7 +17,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 MANY = 505
 
 

@@ -21,7 +21,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 AT = "/delivery/FT-LH"
 PRINT = "印通知条（PDF）"
 

@@ -23,7 +23,7 @@ from micro_projects.web.sentence import say
 from support.founded import PASSWORD
 from support.voting import Story
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 CODE = "FT-LH-2026-007"
 
 

@@ -22,7 +22,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 from support.voting import CONDITIONS, Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 CALLED = "莲花社区开始征集2026年的微实事"
 BEGAN = "莲花社区的居民投票开始了"

@@ -14,7 +14,7 @@ from micro_projects.community.files import actions, preparing, rules, storage
 from micro_projects.web.acting import act
 from support import ballot
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def photo(founded, shade: int) -> str:

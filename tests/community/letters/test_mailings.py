@@ -18,7 +18,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.ballot import stamp
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 TEXT = N_("请在%(until)s前答复。")
 
 

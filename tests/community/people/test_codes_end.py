@@ -31,7 +31,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def slip(founded, person, by="worker1"):

@@ -11,7 +11,7 @@ from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
 from makers.visits import Visits
 from micro_projects.community.people import queries
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OTHER_NUMBER = "110105194912310038"
 KEPT = "不照文件改"
 

@@ -17,7 +17,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.voting.freezing.facts import voters
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NAMES = "甲乙丙丁戊己庚辛壬癸"
 DOUBT = "不像一户"
 

@@ -17,7 +17,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LINE = f"{NAME},{NUMBER},{PHONE},3-101"
 
 

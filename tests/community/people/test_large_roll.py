@@ -30,7 +30,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 MANY = 1100
 
 

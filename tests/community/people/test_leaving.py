@@ -15,7 +15,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YEARS = (date(2029, 3, 2) - date(2026, 3, 2)).days
 
 

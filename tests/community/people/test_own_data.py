@@ -20,7 +20,7 @@ from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
 def sign_in(client: Client, login: str) -> int:

@@ -19,7 +19,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 YANG = Details("杨军", "999999196903077224", "13867962541", "2栋0102")
 OTHER_YANG = Details("杨军", "999999199702136367", "13831463211", "5栋0101")

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 CHOSEN = "一句又长又好记的话可以吗"
 
 

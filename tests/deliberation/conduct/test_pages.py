@@ -28,7 +28,7 @@ from support.founded import PASSWORD
 from support.statements import counted
 from support.terms import leaves
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BAD = "他家电话82000000"
 
 

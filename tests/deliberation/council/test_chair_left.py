@@ -12,7 +12,7 @@ from micro_projects.web.acting import act
 from support.desks import desk_lines
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.apologies import actions as apology_act
 from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.deliberation.council.sessions import queries
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_whose_term_ends_during_the_session_is_named_for_what_they_did(council: Council) -> None:

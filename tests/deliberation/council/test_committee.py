@@ -32,7 +32,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LIMIT = Money(50_000_00)
 
 

@@ -7,7 +7,7 @@ from deliberation.council.test_committee import carry, draft, refused, set_up
 
 from makers.council import Council, Waiting
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def seconded_before_replacing(council: Council, waiting: Waiting) -> tuple[str, str]:

@@ -36,7 +36,7 @@ from support.statements import counted
 from support.terms import takes_office
 from support.voting import Story as Voting
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 URGENT = "/proposals/FT-LH-2026-001"
 
 

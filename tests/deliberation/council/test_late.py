@@ -12,7 +12,7 @@ from makers.objecting import Objecting, newest
 from makers.resolving import carries, faults, minuted, priced, table
 from micro_projects.deliberation.council.sessions import queries
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_a_late_objection_to_d2_voids_the_vote_that_advanced_and_not_the_one_that_resolved(

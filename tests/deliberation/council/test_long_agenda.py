@@ -23,7 +23,7 @@ from support.register import beside
 from support.statements import counted
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 MORE = 4
 """Proposals on the second list than on the first. A row or two may be asked again that the session has let go."""
 

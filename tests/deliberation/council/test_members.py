@@ -31,7 +31,7 @@ from micro_projects.web.show import ZONE
 from support.desks import desk_lines
 from support.terms import takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @contextmanager

@@ -31,7 +31,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def later(council: Council, minutes: int = 1) -> None:

@@ -16,7 +16,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support import examined
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 TEXT = "楼道每周清理一次，由物业负责；门口装两盏灯。"
 
 

@@ -19,7 +19,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.ballot import stamp
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ONE, OTHER = "王伟（第3席）", "王伟（第7席）"
 
 

@@ -23,7 +23,7 @@ from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：看将公开的通知", "取消会议，并通知全体成员"
 
 

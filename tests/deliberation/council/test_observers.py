@@ -23,7 +23,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.crowd import PATIENCE
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @contextmanager

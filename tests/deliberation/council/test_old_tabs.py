@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.committee import queries as committee_q
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SESSIONS = "/c/FT-LH/sessions"
 COMMITTEE = "/c/FT-LH/council/committee"
 

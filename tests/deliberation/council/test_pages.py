@@ -18,7 +18,7 @@ from support.statements import counted
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SIGNED_OUT, SIGNED_IN = 8, 12
 AGENDA = 21
 """The agenda asks every package what waits for the council."""

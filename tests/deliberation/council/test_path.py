@@ -12,7 +12,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
 from support.register import beside
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 @pytest.mark.each_database

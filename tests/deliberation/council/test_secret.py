@@ -27,7 +27,7 @@ from micro_projects.extensions import Base, db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 packages.load_models()
 ENDED = ("secret_sealed", "secret_slip", "secret_vote")
 

@@ -32,7 +32,7 @@ from micro_projects.web.acting import act
 from support.desks import desk_lines
 from support.overtaken import overtaken
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @contextmanager
@@ -57,6 +57,7 @@ def now_of(now: datetime) -> str:
 # -- convening ----------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 def test_called_too_late(council: Council, waiting: Waiting) -> None:
     with refused("too_late_to_call"):
         council.convene(days=2)
@@ -69,6 +70,7 @@ def test_an_agenda_needs_something(council: Council, waiting: Waiting) -> None:
     council.convene("垃圾分类")
 
 
+@pytest.mark.fast
 def test_only_the_moderator_of_the_place_calls(council: Council, waiting: Waiting) -> None:
     place = council.founded.place()
     when = council.now + timedelta(days=5)
@@ -79,6 +81,7 @@ def test_only_the_moderator_of_the_place_calls(council: Council, waiting: Waitin
         done(convening_actions.convene, council.as_("officer"), place, when, "x")
 
 
+@pytest.mark.fast
 def test_the_call_is_disclosed_and_members_told(council: Council, waiting: Waiting) -> None:
     session = council.convene()
     (entry,) = notices.entries_of(session.ref)
@@ -109,6 +112,7 @@ def test_cancelled_before_its_time_only(council: Council, waiting: Waiting) -> N
 # -- quorum -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 def test_not_opened_below_quorum_nor_before_its_time(council: Council, waiting: Waiting) -> None:
     council.convene()
     with refused("too_early"):

@@ -20,7 +20,7 @@ from micro_projects.web.acting import act
 from support.live import seen_is_kept
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

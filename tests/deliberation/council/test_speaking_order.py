@@ -5,10 +5,13 @@ from __future__ import annotations
 import itertools
 from datetime import UTC, datetime, timedelta
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from micro_projects.deliberation.council.speaking.rules import Asked, in_order, seconds
+
+pytestmark = pytest.mark.integration
 
 START = datetime(2026, 3, 2, 1, tzinfo=UTC)
 PEOPLE = st.integers(1, 6)

@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.seats import election_actions, member_a
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats.models import ByElection
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def elect(council: Council, row: ByElection) -> None:

@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, ODD, TYPING = "/c/FT-LH/sessions/new", timedelta(seconds=40, microseconds=7), timedelta(minutes=3)
 WHERE = {"venue": "二楼会议室", "topics": "楼道堆物怎么办"}
 

@@ -25,7 +25,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def voted(council: Council, yes: int, item: int = 1) -> str:

@@ -22,7 +22,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import fill
 from micro_projects.web.show import last_minute
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def late(subject) -> list[str]:

@@ -21,7 +21,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def sign_in(client: Client, login: str) -> None:

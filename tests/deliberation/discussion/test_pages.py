@@ -16,7 +16,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def sign_in(client: Client, login: str) -> None:

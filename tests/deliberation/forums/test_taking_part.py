@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from micro_projects.demo.founding import Founded
     from micro_projects.kernel.clock import ManualClock
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 CODE = "FT-LH-2026-T01"
 HERE, RUN = f"/forums/{CODE}", f"/forums/{CODE}/run"
 

@@ -42,7 +42,7 @@ from micro_projects.web.acting import act
 from support.meanwhile import meanwhile, rows_in_an_act
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:

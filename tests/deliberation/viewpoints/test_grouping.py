@@ -11,6 +11,8 @@ from hypothesis.extra.numpy import arrays
 from micro_projects.deliberation.viewpoints.groups import grouping, results
 from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, MISSING, PASS, Matrix
 
+pytestmark = pytest.mark.integration
+
 SHAPES = [
     # people, statements, camps, share answered on average: as in public data sets of conversations of this kind
     pytest.param(87, 37, 2, 0.55, id="a small town's: 87 people, 37 statements, over half answered"),

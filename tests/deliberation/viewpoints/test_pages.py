@@ -19,7 +19,7 @@ from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def sign_in(client: Client, login: str) -> None:

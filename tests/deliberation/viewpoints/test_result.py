@@ -16,7 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.web.acting import act
 from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) -> None:

@@ -31,7 +31,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 POSTED = "2026-03-02T09:00+08:00"
 ENDS = "2026-03-10T00:00+08:00"

@@ -24,6 +24,8 @@ from micro_projects.web.sentence import Sentence
 from support.client import Client
 from support.disclosed import faults
 
+pytestmark = pytest.mark.database_specific
+
 
 def disclosed() -> list[tuple[LogEntry, dict[str, Any]]]:
     """Every entry with its facts as they were hashed."""

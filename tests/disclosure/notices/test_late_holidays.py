@@ -20,7 +20,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.web.show import ZONE
 from support.ballot import stamp
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 FESTIVAL = {date(2027, 2, day): False for day in range(5, 13)}
 

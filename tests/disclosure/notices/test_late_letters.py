@@ -16,7 +16,7 @@ from micro_projects.disclosure.objections import queries
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 PETITION = "请按信访来信登记"
 

@@ -19,7 +19,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 SIGNED = 300
 """More than one full tile."""

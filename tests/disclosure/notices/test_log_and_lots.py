@@ -27,7 +27,7 @@ from support.ballot import stamp
 from support.founded import PASSWORD
 from support.register import beside
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 # -- RFC 6962 once more, straight from its text --------------------------------------------------------------

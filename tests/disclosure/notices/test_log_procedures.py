@@ -43,7 +43,7 @@ from support.ballot import stamp
 from support.crowd import PATIENCE
 from support.databases import Databases
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 NAME, SEED = "witness.example/w1", b"\x05" * 32
 WITNESS = cosignature.Verifier(NAME, note.public_of(SEED))

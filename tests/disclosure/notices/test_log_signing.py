@@ -30,7 +30,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 
 
 def disclose(count: int = 1) -> None:
@@ -95,6 +95,7 @@ def signed(inside: Flask) -> list[LogCheckpoint]:
 # -- what is signed ----------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 def test_a_grown_log_is_signed_once_and_remembered(
     inside: Flask, folder: Path, signed: list[LogCheckpoint]
 ) -> None:
@@ -171,6 +172,7 @@ def test_another_log_is_not_begun_behind_the_signers_back(
 
 
 @pytest.mark.logs_errors
+@pytest.mark.fast
 def test_a_forked_tree_is_not_signed_until_it_is_whole_again(
     inside: Flask, signed: list[LogCheckpoint]
 ) -> None:
@@ -200,6 +202,7 @@ def test_a_tree_that_is_not_over_its_entries_is_not_signed(
 
 
 @pytest.mark.logs_errors
+@pytest.mark.fast
 def test_a_shorter_log_is_not_signed(inside: Flask, signed: list[LogCheckpoint], client: Any) -> None:
     size = signed[-1].size
     without_guards("UPDATE log SET size = :s", s=size - 1)

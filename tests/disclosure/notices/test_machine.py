@@ -19,7 +19,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 EARLIEST = timedelta(days=8, hours=3)
 """From Monday nine o'clock to noon after five working days, the box confirmed."""

@@ -31,7 +31,7 @@ from support.desks import desk_lines
 from support.founded import PASSWORD
 from support.overtaken import overtaken
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 SECOND = timedelta(seconds=1)
 LAST = "2026-03-09T23:59:59.999999+08:00"
@@ -97,6 +97,7 @@ def kinds(prefix="objection."):
 # -- filing ----------------------------------------------------------------------------------------------
 
 
+@pytest.mark.fast
 def test_an_objection_is_filed_told_disclosed_and_given_to_somebody_without_part(d1):
     made = file(d1)
     assert made.code == f"{d1.code}-O1"
@@ -112,6 +113,7 @@ def test_an_objection_is_filed_told_disclosed_and_given_to_somebody_without_part
     assert {d1.actor("resident01").id, made.handler_id} <= set(told)
 
 
+@pytest.mark.fast
 def test_the_last_instant_is_in_time_and_midnight_is_not(d1):
     d1.at(LAST)
     assert file(d1).state == "received"
@@ -120,6 +122,7 @@ def test_the_last_instant_is_in_time_and_midnight_is_not(d1):
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_the_database_refuses_what_came_too_late(d1):
     made = file(d1)
     late = datetime.fromisoformat(OVER)
@@ -149,12 +152,14 @@ def test_a_notice_without_a_period_takes_none(story):
     refused("no_period", file, story)
 
 
+@pytest.mark.fast
 def test_only_what_the_notice_speaks_of_can_be_objected_to(d1):
     other = d1.things[0]._replace(id=d1.cycle.id)
     notice = d1.notice(d1.code)
     refused("not_in_notice", d1.do, objections.file_objection, "resident01", notice, Said(other, "错"))
 
 
+@pytest.mark.fast
 def test_one_open_objection_per_person_and_thing_but_never_less(d1):
     first = file(d1)
     refused("already_open", file, d1)

@@ -22,7 +22,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ANSWER = {"outcome": "substance", "answer": "三号楼确实没有征求过意见，退回修改。"}
 
 

@@ -48,7 +48,7 @@ from micro_projects.proposals.versions import rerun_actions
 from micro_projects.web.acting import act
 from support.voting import Story as Voting
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ANSWER = "金额应为一万六千元，原公示写错。"
 OBJECTOR = "resident25"
 

@@ -21,7 +21,7 @@ from micro_projects.kernel.tlog import merkle as tree
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

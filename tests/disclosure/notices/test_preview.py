@@ -29,7 +29,7 @@ from micro_projects.web.preview import BACK, SEEN, WouldPublish, digest_of
 from micro_projects.web.sentence import say
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 ANSWER = {"outcome": "rejected", "answer": "查过三家报价，估价合理。"}
 

@@ -40,7 +40,7 @@ from micro_projects.web.sentence import say
 from support.ballot import stamp
 from support.disclosed import faults
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LAW = "《中华人民共和国个人信息保护法》第四十七条"
 
 
@@ -101,6 +101,7 @@ def _form(client, index: int) -> dict:
     return json.loads(client.get(f"/disclosures/QH/{index}.json").data)
 
 
+@pytest.mark.fast
 def test_hidden_at_once_and_all_else_provable(story, client):
     before = _form(client, story.index)
     story.confirm(story.ask("person-1", "text"))
@@ -148,6 +149,7 @@ def _addresses(story) -> list[str]:
     return [f"/disclosures/QH/{story.index}.json", "/disclosures/QH/batch/0.jsonl"]
 
 
+@pytest.mark.fast
 def test_one_office_alone_cannot(story):
     code = story.ask()
     for login in ("officer", "officer2"):

@@ -35,7 +35,7 @@ from micro_projects.verification.verifying.command import run
 from micro_projects.web.acting import act
 from support.ballot import stamp
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ALT, NOTICE = "502室的王阿婆站在旁边", "/notices/FT-LH-2026-C1"
 WHY = {"ground": "personal", "reference": "第四十七条"}
 

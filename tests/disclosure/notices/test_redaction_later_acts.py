@@ -25,7 +25,7 @@ from micro_projects.proposals.conditions import risk_actions
 from micro_projects.web.acting import act
 from support.statements import counted
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 WHY = "老张跑路了"
 
 

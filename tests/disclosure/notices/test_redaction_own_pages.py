@@ -20,7 +20,7 @@ from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.supervision.oversight.visits import actions as inspections
 from micro_projects.web.acting import act
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from micro_projects.disclosure.redactions import actions, keeping, queries
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -22,7 +22,7 @@ from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

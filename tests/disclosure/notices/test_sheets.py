@@ -38,7 +38,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.photo import photographed, read_code, rendered
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ADDRESS = {"a4": "/notices/{}.pdf", "a3": "/notices/{}/poster.pdf", "large": "/notices/{}/large.pdf"}
 
 
@@ -94,6 +94,7 @@ def photo() -> tuple[BytesIO, str]:
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_sheets_are_made_once_after_signing(story, client) -> None:
     print_all(story)  # of the rule pack
     code = story.post("D1", story.subjects(1), **facts(2))

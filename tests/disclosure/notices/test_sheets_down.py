@@ -31,7 +31,7 @@ from support.boards import BOARD
 from support.disclosed import faults
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def local(at: datetime) -> str:

@@ -13,6 +13,8 @@ from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.disclosure.open_data.tables.cells import FORMULA, harmless, restored
 from micro_projects.disclosure.open_data.tables.dictionary import Column, Table
 
+pytestmark = pytest.mark.integration
+
 HOSTILE = [
     "144031539110",  # a spreadsheet would forget the last digits of a longer one
     "24442000000123456789",

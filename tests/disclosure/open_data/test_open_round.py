@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
     from support.client import Client
 
+pytestmark = pytest.mark.integration
+
 HERE = "/open-data/FT-LH/2026"
 
 

@@ -19,7 +19,7 @@ from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.kernel.money import Money
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 ORDERS = "/c/FT-LH/bank/orders"
 
 

@@ -8,7 +8,7 @@ from makers.bank import Bank, Entry, csv_of, name
 from micro_projects.kernel.money import Money
 from support.plain_sql import refused, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
 def test_an_account_is_not_changed_behind_the_call(bank: Bank) -> None:

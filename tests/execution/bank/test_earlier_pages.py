@@ -13,7 +13,7 @@ from micro_projects.execution.bank.orders import actions as orders
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HERE, MANY = "/c/FT-LH/bank", 14
 
 

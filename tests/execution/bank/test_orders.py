@@ -21,7 +21,7 @@ from micro_projects.web.acting import act
 from micro_projects.web.refusals import words
 from support.crowd import at_once
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 def test_an_order_holds_what_left_the_ledger(bank: Bank) -> None:

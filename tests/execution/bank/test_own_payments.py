@@ -18,7 +18,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.terms import takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

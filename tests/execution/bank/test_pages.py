@@ -22,7 +22,7 @@ from support.statements import counted
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OPENING = Money.yuan(2_000_000)
 HERE = "/c/FT-LH/bank"
 

@@ -25,7 +25,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.terms import takes_office
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def bring(bank: Bank, *lines: tuple[int, str]) -> None:

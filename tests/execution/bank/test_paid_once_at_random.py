@@ -20,7 +20,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SUM, OPENING = Money.yuan(2_000), Money.yuan(90_000)
 
 

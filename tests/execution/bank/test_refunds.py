@@ -36,7 +36,7 @@ from support.terms import takes_office
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NUMBER, PHARMACY = "6222000000001234567", "莲花药店"
 
 

@@ -36,7 +36,7 @@ from support.terms import takes_office
 if TYPE_CHECKING:
     from pathlib import Path
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LINES = "/c/FT-LH/bank/statements"
 MATCH = (
     "INSERT INTO bank_match (line_id, posting_id, ground, by_id, by_hand, reason, at, undone_reason) "

@@ -15,7 +15,7 @@ from makers.warranty import under_mending
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OPENING, ADVANCE = Money.yuan(90_000), Money.yuan(4_000)
 
 

@@ -28,7 +28,7 @@ from support.statements import counted
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 OPENING = Money.yuan(2_000_000)
 ADVANCE = Money.yuan(-4_000)
 

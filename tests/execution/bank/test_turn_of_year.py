@@ -16,7 +16,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.show import ZONE
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ADVANCE = Money.yuan(4_000)
 NEW_YEAR, FEBRUARY = datetime(2027, 1, 1, tzinfo=ZONE), datetime(2027, 2, 1, tzinfo=ZONE)
 

@@ -32,7 +32,7 @@ from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.acting import act
 from support.terms import takes_office
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def called_back(bank: Bank, words: str) -> str:

@@ -22,7 +22,7 @@ from support.plain_sql import refused
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 PAGE = "/c/FT-LH/bank/vouchers"
 GRANT = "/c/FT-LH/2026/money/codes"
 CODES = {"item": "440304210000000012345", "functional": "２１２0399", "economic": "50502", "department": ""}

@@ -27,6 +27,8 @@ from support.plain_sql import refused
 if TYPE_CHECKING:
     from support.client import Client
 
+pytestmark = pytest.mark.database_specific
+
 AMOUNTS = st.integers(0, 10**12).map(Money)
 
 

@@ -16,7 +16,7 @@ from makers.projects import tied
 from makers.visits import Visits
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 bank = test_strikes.bank
 
 

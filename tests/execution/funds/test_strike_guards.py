@@ -20,7 +20,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.plain_sql import refused, sql
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 bank = test_strikes.bank
 
 

@@ -29,7 +29,7 @@ from support import voids
 from support.kept import kept
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

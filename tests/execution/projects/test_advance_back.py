@@ -25,7 +25,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def ended(works: Works, pages: ProjectPages, how: str, *yuan: int) -> None:

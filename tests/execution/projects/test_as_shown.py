@@ -16,7 +16,7 @@ from micro_projects.execution.project import queries
 from micro_projects.web.acting import act
 from micro_projects.web.unchanged import CHANGED
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

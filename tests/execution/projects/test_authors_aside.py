@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
     from makers.projects import Works
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE, NEIGHBOUR = "resident02", "resident05", "resident06", "resident09"
 
 

@@ -10,7 +10,7 @@ from micro_projects import packages
 from micro_projects.extensions import TRIGGERS, db
 from micro_projects.kernel.finding import Finding
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def examined() -> list[Finding]:

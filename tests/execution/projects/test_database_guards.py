@@ -8,7 +8,7 @@ from makers.projects import Works, credit
 from micro_projects.extensions import db
 from support.plain_sql import refused, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
 PAY = (

@@ -17,7 +17,7 @@ from support.people import People
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def paid(people: People, works: Works, login: str, what: str, amount: str, number: int) -> None:

@@ -37,7 +37,7 @@ from support.plain_sql import refused
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def replaced(works: Works, *, fault: bool = True) -> None:

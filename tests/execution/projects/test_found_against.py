@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from makers.projects import Works
     from micro_projects.supervision.oversight.models import Finding
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def found(works: Works, severity: str = "defect", payment: int | None = None) -> Finding:

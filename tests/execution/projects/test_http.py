@@ -18,7 +18,7 @@ from support.people import People
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def chosen(works: Works, people: People, base: str) -> None:

@@ -16,7 +16,7 @@ from micro_projects.neighbourhood.indicators.rules import Figures
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def figures(works: Works) -> Figures:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
     from makers.projects import Works
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_after_more_money_firms_are_invited_once_more(works: Works, pages: ProjectPages) -> None:

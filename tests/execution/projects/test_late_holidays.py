@@ -21,7 +21,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def lose_the_last_day(works: Works, until) -> None:

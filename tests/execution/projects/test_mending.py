@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
     from makers.projects import Works
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def offered(pages: ProjectPages, n: int) -> list[str]:

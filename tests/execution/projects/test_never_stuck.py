@@ -40,7 +40,7 @@ from support.people import People
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def held(works: Works) -> dict[str, int]:

@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.web.acting import act
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def checked(works: Works) -> None:

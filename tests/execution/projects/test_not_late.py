@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from makers.projects import Works
     from micro_projects.execution.project.models import Wait
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def waited(works: Works, what: str) -> Wait:

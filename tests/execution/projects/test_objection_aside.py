@@ -22,7 +22,7 @@ from support.plain_sql import sql
 from support.statements import counted
 from support.terms import leaves, takes_office
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def acts_on_it(works: Works, login: str) -> None:

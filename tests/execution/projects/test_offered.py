@@ -18,7 +18,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def holds(works: Works, login: str, role: str) -> None:

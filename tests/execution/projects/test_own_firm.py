@@ -23,7 +23,7 @@ from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def owns(works: Works, login: str) -> Works:

@@ -14,7 +14,7 @@ from micro_projects.web.acting import act
 from support.client import Client
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def sign_in(client: Client, login: str) -> None:

@@ -8,7 +8,7 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.log import queries as log
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_only_a_contract_that_was_carried_out_is_paid_in_full(works: Works, pages: ProjectPages) -> None:

@@ -32,7 +32,7 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.web.acting import act
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 def refused(code: str, do: Callable[[Any], Any]) -> str:

@@ -10,7 +10,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support.plain_sql import refused, sql
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
 def test_a_sealed_quotation_cannot_be_opened_hurried_or_slipped_in(works: Works) -> None:

@@ -19,7 +19,7 @@ from support.statements import counted
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def sign_in(client: Client, login: str) -> None:

@@ -10,7 +10,7 @@ from makers.visits import Visits
 from micro_projects.execution.project import queries
 from micro_projects.web.preview import SEEN
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WRITTEN = "地下发现燃气管线，要等燃气公司迁改"
 
 

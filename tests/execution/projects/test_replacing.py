@@ -27,7 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_a_firm_that_finishes_while_its_replacement_is_proposed_is_kept(

@@ -19,7 +19,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 from support import ballot
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize(("meanwhile", "told"), [("", "再办一次"), ("over", "不能补办"), ("key", "不能补办")])

@@ -14,7 +14,12 @@ from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [
+    pytest.mark.founded,
+    pytest.mark.each_database,
+    pytest.mark.integration,
+    pytest.mark.database_specific,
+]
 
 
 def sql(statement: str, **values: object) -> None:

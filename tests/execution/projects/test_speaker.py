@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from makers.projects import Works
     from micro_projects.demo.visitor import Page
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 PAGE = f"/contractors/{credit(1)}/speaker"
 
 

@@ -18,7 +18,7 @@ from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.kernel.money import Money
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_a_firm_is_not_reminded_of_what_it_has_asked_for(works: Works, pages: ProjectPages) -> None:

@@ -13,7 +13,7 @@ from makers.visits import Visits
 from micro_projects.cycles.pack import Pack
 from micro_projects.execution.payments.rules import retention_over
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def drafted(works: Works, visits: Visits) -> str:

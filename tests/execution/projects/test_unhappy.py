@@ -37,7 +37,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.acting import act
 from support.desks import desk_lines
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def refused(code: str, do: Callable[[Any], Any]) -> Refused:

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
     from makers.projects import Works
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def visits(works: Works) -> Visits:

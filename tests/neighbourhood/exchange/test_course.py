@@ -26,6 +26,8 @@ from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE, last_minute
 from support.statements import counted
 
+pytestmark = pytest.mark.integration
+
 WORDS = "妈妈下不了楼，头发长了，请打 13800138000"
 
 
@@ -62,6 +64,7 @@ def listed(visits: Visits) -> str:
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_from_an_agreement_to_a_resident_who_is_satisfied(visits: Visits) -> None:
     firm = partner(visits)
     visits.sends("contractor1", f"{firm}/offers", category="care", text="上门理发，每月两次")
@@ -150,6 +153,7 @@ def test_given_up_late_or_not_done_it_is_on_the_list_again(visits: Visits) -> No
     assert "居民没有回复" in visits.sees("", at)
 
 
+@pytest.mark.fast
 def test_nobody_confirms_what_they_did_themselves(visits: Visits) -> None:
     partner(visits, "worker1")
     at = listed(visits)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
 from neighbourhood.exchange.test_course import partner
 
 from makers.visits import Visits
@@ -12,6 +13,8 @@ from micro_projects.community.places import queries as places
 from micro_projects.neighbourhood.exchange import actions, need_actions
 from micro_projects.web.acting import act
 from support.leafing import leafed
+
+pytestmark = pytest.mark.integration
 
 
 def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> None:

@@ -21,6 +21,8 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.web.acting import act
 from micro_projects.web.show import ZONE, last_minute
 
+pytestmark = pytest.mark.integration
+
 WORDS = "楼上半夜拖椅子，我睡不着"
 
 
@@ -74,6 +76,7 @@ def signed(visits: Visits) -> str:
 
 
 @pytest.mark.each_database
+@pytest.mark.fast
 def test_to_an_agreement_that_is_kept(visits: Visits) -> None:
     at = joined(visits)
     assert "等您回答" in visits.sees("resident01", "/desk")
@@ -180,6 +183,7 @@ def test_signed_in_time_or_talked_about_again_and_nobody_says_whether_it_was_kep
     assert "没有说履行没有" in visits.sees("resident01", at)
 
 
+@pytest.mark.fast
 def test_the_counsel_answers_a_question_in_time_or_the_committee_is_told(visits: Visits) -> None:
     at = visits.sends("resident05", "/c/FT-LH/legal/new", text="房东不退押金怎么办")
     assert "答复居民的法律问题" in visits.sees("worker3", "/desk")
@@ -200,6 +204,7 @@ def test_the_counsel_answers_a_question_in_time_or_the_committee_is_told(visits:
     assert db.session.scalar(kept) == 0
 
 
+@pytest.mark.fast
 def test_what_is_counted_in_public_tells_of_nobody(visits: Visits) -> None:
     for _ in range(6):
         _, code = asked(visits)

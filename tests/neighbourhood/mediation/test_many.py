@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import pytest
+
 from makers.visits import Visits
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.neighbourhood.mediation import actions, legal_actions
 from micro_projects.web.acting import act
 from support.leafing import leafed
+
+pytestmark = pytest.mark.integration
 
 
 def test_the_oldest_of_many_cases_is_reached(visits: Visits, founded: Founded) -> None:

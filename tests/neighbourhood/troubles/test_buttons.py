@@ -20,7 +20,7 @@ from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.rules import ASK_AGAIN, PER_ADDRESS
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.own_data.rules import KEPT
 from micro_projects.neighbourhood.actions import Stranger
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def test_they_go_three_years_after_the_matter_has_ended(here: Neighbourhood) -> None:

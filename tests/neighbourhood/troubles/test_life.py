@@ -24,7 +24,7 @@ from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.acting import act
 from micro_projects.web.preview import SEEN
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def priced(here: Neighbourhood, client) -> Matter:

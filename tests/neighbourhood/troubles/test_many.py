@@ -12,7 +12,7 @@ from micro_projects.clockwork import tick
 from micro_projects.extensions import db
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 ADDRESSES = ("/c/FT-LH/matters", "/c/FT-LH/matters?show=open", "/c/FT-LH/matters/new", "/desk", "/supervise")

@@ -19,7 +19,7 @@ from micro_projects.neighbourhood.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -36,7 +36,7 @@ from micro_projects.verification.verifying.command import run as verify
 from micro_projects.web.acting import act
 from support import examined
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WHY = {
     "urgent-why": "化粪池外溢，雨季马上到",
     "urgent-wish": "先抽干净，再换一段 3 米的管子",

@@ -21,7 +21,7 @@ from micro_projects.proposals.similar.queries import similar
 from micro_projects.supervision.oversight.rules import CHECKS
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 CODE = "FT-LH-2026-001"
 TO_PROJECT = f'href="/projects/{CODE}"'
 

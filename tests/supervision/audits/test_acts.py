@@ -8,11 +8,14 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
 from flask import Flask
 
 import micro_projects
 from micro_projects.kernel.machine import Machine
 from micro_projects.supervision.audits.acts.words import TOPICS, WORDS
+
+pytestmark = pytest.mark.integration
 
 ACT = re.compile(r"[a-z_]+\.[a-z_]+")
 

@@ -19,7 +19,7 @@ from micro_projects.supervision.audits import queries
 from micro_projects.web.acting import act
 from micro_projects.web.show import last_minute
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.each_database

@@ -24,7 +24,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.statements import counted
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def signed_in(client, login: str):

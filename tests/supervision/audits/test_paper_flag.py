@@ -10,7 +10,7 @@ from micro_projects.web.acting import act
 from support import papers
 from support.voting import Story
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize(

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from micro_projects.demo.founding import Founded
     from micro_projects.kernel.clock import ManualClock
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture

@@ -27,7 +27,7 @@ from micro_projects.supervision.evaluations.desk import desk
 from micro_projects.web.acting import act
 from support.crowd import at_once
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YES = Said(solved=True, satisfaction=5)
 
 

@@ -27,7 +27,7 @@ from support.statements import counted
 if TYPE_CHECKING:
     from support.client import Client
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 def sign_in(client: Client, login: str) -> None:

@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.calls import calls
 from micro_projects.supervision.oversight import queries
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def test_a_finding_that_is_taken_back_holds_nothing_and_counts_against_nobody(works: Watched) -> None:

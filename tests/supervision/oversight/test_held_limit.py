@@ -17,7 +17,7 @@ from micro_projects.web.acting import act
 if TYPE_CHECKING:
     from makers.oversight import Watched
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize("by_the_clock", [False, True])

@@ -22,7 +22,7 @@ from micro_projects.web.acting import act
 from support.founded import PASSWORD
 from support.leafing import leafed
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def signed_in(client, login: str):

@@ -23,7 +23,7 @@ from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 KEY = "0123456789abcdef" * 2
 ASKED = {"Accept": "application/problem+json"}
 

@@ -21,7 +21,7 @@ from micro_projects.supervision.oversight.visits import report_actions, report_q
 from micro_projects.web.acting import act
 from support.founded import PASSWORD
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WORDS = {"looked": "每周看一次座椅。", "good": "装得很稳。", "wrong": "有一张晚了三天。"}
 
 

@@ -26,7 +26,7 @@ from micro_projects.web.acting import act
 from support.statements import counted
 from support.terms import leaves, takes_office
 
-pytestmark = [pytest.mark.founded, pytest.mark.each_database]
+pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def leaves_office(works: Watched, role: str) -> None:

@@ -25,7 +25,7 @@ from micro_projects.web.acting import act
 from support import examined
 from support.desks import desk_lines
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 FOUR = VOLUNTEERS[:4]
 
 

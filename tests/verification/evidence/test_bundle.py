@@ -28,6 +28,8 @@ from micro_projects.web.acting import act
 from micro_projects.web.sentence import say
 from support.statements import counted
 
+pytestmark = pytest.mark.integration
+
 YEAR = "FT-LH/2026"
 PROJECT = "FT-LH-2026-001"
 RUN = "from micro_projects.commands import main; main()"

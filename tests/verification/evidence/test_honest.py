@@ -40,7 +40,7 @@ from micro_projects.verification.evidence.commands import evidence
 from micro_projects.verification.evidence.refusals import NO_SIZE, NO_SUCH
 from micro_projects.web.acting import act
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 YEAR = "FT-LH/2026"
 Verify = Callable[[str], Any]

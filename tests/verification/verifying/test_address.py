@@ -18,6 +18,8 @@ from verification.verifying.test_tampered import put
 from micro_projects.kernel.tlog import tiles
 from micro_projects.verification.verifying.reading import server as reading
 
+pytestmark = pytest.mark.integration
+
 Answers = dict[str, bytes | tuple[int, str]]
 """By path: a body, or a status and a location."""
 

@@ -14,6 +14,8 @@ from verification.verifying.story import story
 
 from micro_projects.kernel.tlog import cosignature, note
 
+pytestmark = pytest.mark.integration
+
 NOTE, KEY = "logs/QH/checkpoint", "logs/QH/key"
 WITNESS = sha256(b"a witness's key").digest()
 

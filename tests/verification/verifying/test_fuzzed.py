@@ -8,10 +8,13 @@ from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+import pytest
 from verification.verifying.bench import Edit, zipped
 from verification.verifying.story import story
 
 from micro_projects.verification.verifying.command import verify
+
+pytestmark = pytest.mark.integration
 
 VALUES: list[Any] = [
     None, True, 0, -1, 2**53 - 1, "", "x", "2026-01-01", "9999-12-31T23:59:59+00:00", "0001-01-01T00:00:00+08:00",

@@ -24,6 +24,8 @@ from micro_projects.verification.verifying.command import run
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
 from support.work import at_most
 
+pytestmark = pytest.mark.integration
+
 CENTRAL, LOCAL, END = "<4s6H3L5H2L", "<4s5H3L2H", "<4s4H2LH"
 
 

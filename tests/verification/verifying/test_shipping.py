@@ -13,6 +13,8 @@ from verification.verifying.story import story
 
 from micro_projects.verification.verifying.shipping import source_files
 
+pytestmark = pytest.mark.integration
+
 MARK = b'\nimport sys\n\nprint("out of the bundle", file=sys.stderr)\n'
 
 

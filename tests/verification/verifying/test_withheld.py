@@ -16,6 +16,8 @@ from verification.verifying.test_years import years
 from micro_projects.deliberation.forums import draw_rules
 from micro_projects.disclosure.periods.rules import Lengthened, by_days
 
+pytestmark = pytest.mark.integration
+
 
 def withheld(bench: Bench, index: int) -> Bench:
     facts = {"redaction": f"R{index}", "log": "QH", "index": index, "parts": ["facts"], "ground": "personal"}

@@ -10,6 +10,8 @@ from verification.verifying.conftest import Ask, found
 
 from micro_projects.execution.funds.statement.adding_up import Moved, add_up
 
+pytestmark = pytest.mark.integration
+
 BEFORE, AFTER = "FT-LH-2026", "FT-LH-2027"
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from fractions import Fraction
 from itertools import combinations, islice
 
+import pytest
 from hypothesis import given, settings
 
 from micro_projects.voting.counting import (
@@ -22,6 +23,8 @@ from micro_projects.voting.counting import (
 )
 from micro_projects.voting.counting.standing import Standing
 from support.counted_again import Case, at_cost, one_by_one, plain, rounds
+
+pytestmark = pytest.mark.integration
 
 GREEDY = ("greedy", "greedy_no_skip", "greedy_threshold")
 MANY = settings(max_examples=150, deadline=None)

@@ -9,6 +9,8 @@ import pytest
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
 
+pytestmark = pytest.mark.integration
+
 ROUNDS = json.loads((Path(__file__).parent / "pabumeasures.json").read_text())["rounds"]
 
 

@@ -13,6 +13,8 @@ from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Tie
 from micro_projects.voting.counting.scores import points_given
 from support.counted_again import TIED_TWICE, Case, at_cost, plain, rounds
 
+pytestmark = pytest.mark.integration
+
 FEW = settings(max_examples=80, deadline=None)
 EXACT = ("mes", "mes+greedy")
 RAISED = ("mes_add1", "mes_add1+greedy")

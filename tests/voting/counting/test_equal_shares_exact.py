@@ -16,6 +16,8 @@ from micro_projects.voting.counting.equal_shares.flows import flows, stands
 from support.counted_again import TIED_TWICE, Case, one_by_one, rounds
 from support.plain_shares import RULES, close_round, plainly, supported
 
+pytestmark = pytest.mark.integration
+
 MANY = settings(max_examples=120, deadline=None)
 CLOSE = range(520)
 BY_ID = Ties("id")

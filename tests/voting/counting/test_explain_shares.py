@@ -14,6 +14,8 @@ from micro_projects.voting.counting.equal_shares.flows import flows, stands
 from micro_projects.voting.opening import explaining
 from support.counted_again import Case, rounds
 
+pytestmark = pytest.mark.integration
+
 SHARES = ("mes", "mes+greedy", "mes_add1", "mes_add1+greedy")
 FEW = settings(max_examples=80, deadline=None)
 

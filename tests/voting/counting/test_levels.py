@@ -25,6 +25,8 @@ from micro_projects.voting.counting.why.levels import Levels, changed
 from support.counted_again import Case, rounds
 from support.work import called
 
+pytestmark = pytest.mark.integration
+
 RAISED = ("mes_add1", "mes_add1+greedy")
 
 

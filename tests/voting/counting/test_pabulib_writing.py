@@ -34,6 +34,8 @@ from micro_projects.voting.counting.pabulib.writer import Cast, write
 from micro_projects.voting.counting.round_data import Form, Number
 from micro_projects.voting.counting.round_json import Record, write_json
 
+pytestmark = pytest.mark.integration
+
 ABOUT = {
     "description": "莲花社区 2026 年 ; 居民投票",
     "country": "China",

@@ -5,12 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import groupby, permutations, product
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.purse import Purse, Terms, spend
 from support.counted_again import one_by_one, rounds
+
+pytestmark = pytest.mark.integration
 
 GREEDY = ("greedy", "greedy_no_skip", "greedy_threshold")
 MANY = settings(max_examples=100, deadline=None)

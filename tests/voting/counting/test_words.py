@@ -28,6 +28,8 @@ from micro_projects.voting.counting.why.explained import Course
 from micro_projects.voting.counting.words.texts import TIE_RULE, Voice, how, sentences, tie_sentence, told
 from micro_projects.web.language import in_english
 
+pytestmark = pytest.mark.integration
+
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGE = ROOT / "micro_projects" / "voting" / "counting"
 PO = ROOT / "micro_projects" / "translations" / "en" / "voting" / "counting.po"

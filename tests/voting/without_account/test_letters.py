@@ -35,6 +35,8 @@ from micro_projects.web.acting import act
 from support.client import Client
 from support.voting import Story
 
+pytestmark = pytest.mark.integration
+
 SignIn = Callable[[str], None]
 CODE = re.compile(r"(?:[0-9A-HJKMNP-TV-Z]{3}-?){6}")  # a reader of PDF may take a hyphen for a broken word
 
