@@ -1,4 +1,4 @@
-"""Make .venv from a hash-locked list, once per lock: ``python3 scripts/environment.py run|test``.
+"""Make .venv from a hash-locked list, once per lock: ``python3 scripts/environment.py run|test|docs``.
 
 A stamp keyed on the lock, the interpreter and the folder makes the next start instant. Packages come from
 wherever this machine's pip is set to look; every file's hash must be in the lock.
@@ -80,6 +80,6 @@ def _write_wrapper() -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2 or sys.argv[1] not in ("run", "test"):
-        sys.exit(f"{sys.argv[0]} run|test")
+    if len(sys.argv) != 2 or sys.argv[1] not in ("run", "test", "docs"):
+        sys.exit(f"{sys.argv[0]} run|test|docs")
     main(sys.argv[1])

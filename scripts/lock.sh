@@ -9,3 +9,4 @@ lock() {
 }
 lock run.in -o run.txt "$@"
 lock test.in -c run.txt -o test.txt "$@"
+lock docs.in -c test.txt -o docs.txt "$@"

@@ -1,28 +1,17 @@
-"""Opening a picture that somebody brought: only the kinds we take, whatever its name says."""
+"""Kept for programs written against earlier releases. The application itself uses `decoding.py`."""
 
 from __future__ import annotations
 
-from functools import cache
 from typing import IO
 
 from PIL import Image
 
-from micro_projects.community.files import rules
+from micro_projects.community.files import decoder, rules
 
 
 def opened(stream: IO[bytes]) -> Image.Image:
-    """The picture, not decoded yet; the stream stands at its beginning."""
-    head = stream.read(16)
+    """Open a picture in the calling process, without any isolation."""
+    image_format = rules.detect_image_format(stream.read(16)) or "JPEG"
     stream.seek(0)
-    if rules.kind_of(head) == "heic":
-        _know_heic()
-        return Image.open(stream, formats=("HEIF",))
-    return Image.open(stream, formats=tuple(kind for kind in rules.MOST_PIXELS if kind != "HEIF"))
-
-
-@cache
-def _know_heic() -> None:
-    """Loaded with the first such photo: telephones of one maker take them."""
-    from pi_heif import register_heif_opener
-
-    register_heif_opener(thumbnails=False)
+    decoder.load_plugins(image_format)
+    return Image.open(stream, formats=(image_format,))

@@ -1,7 +1,7 @@
 """Checking and re-encoding what was uploaded: slow, hostile, and therefore always outside `act()`.
 
-A photo is decoded and drawn anew in three widths: nothing of the original's bytes, no EXIF, no place, no
-hidden second file reaches the disk. A document is kept as it came and only ever downloaded.
+A photo is decoded in a separate process and re-encoded in three widths: none of the original's bytes, no EXIF,
+no hidden second file reaches the disk. A document is kept as it came and only ever downloaded.
 """
 
 from __future__ import annotations
@@ -11,21 +11,14 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from io import BytesIO
-from threading import BoundedSemaphore
 from typing import IO, Any
 from zipfile import BadZipFile, ZipFile
 
-from PIL import ExifTags, Image, ImageOps
-
-from micro_projects.community.files import opening, rules, storage
+from micro_projects.community.files import decoding, exif, rules, storage
 from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.web.acting import may_be_written
 from micro_projects.web.preview import Unseen
-
-_AT_ONCE = BoundedSemaphore(2)
-"""How many photos a process decodes side by side: each may need some hundred megabytes."""
-_QUALITY = 82
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +49,11 @@ def prepare(stream: IO[bytes]) -> Prepared:
 
     Call it before `act()`, `actions.keep` inside, and `discard` when the act is refused (or use `taken`).
     """
+    return prepare_with_exif(stream)[0]
+
+
+def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
+    """`prepare`, and when and where a photo says it was taken."""
     body = stream.read(rules.MOST_BYTES + 1)
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
@@ -63,11 +61,10 @@ def prepare(stream: IO[bytes]) -> Prepared:
     if kind == "pdf":
         require(rules.whole_pdf(body), rules.NOT_A_DOCUMENT)
         require(not rules.active_pdf(body), rules.ACTIVE_DOCUMENT)
-        return _stored(DOCUMENT, {"document": body}, body)
-    require(kind in ("photo", "heic"), rules.NOT_A_PHOTO)
-    with _AT_ONCE:
-        pictures, (width, height) = _redrawn(body)
-    return _stored(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], width, height)
+        return _stored(DOCUMENT, {"document": body}, body), exif.NOTHING
+    photo = decoding.decode_photo(body)
+    largest = photo.files[str(rules.WIDTHS[-1])]
+    return _stored(PHOTO, photo.files, largest, photo.width, photo.height), exif.parse_tags(photo.exif)
 
 
 def prepare_photo(stream: IO[bytes]) -> Prepared:
@@ -138,51 +135,6 @@ def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
     stream.seek(0)
     require(head, rules.EMPTY)
     require(rules.kind_of(head) in kinds, refusal)
-
-
-def _redrawn(body: bytes) -> tuple[dict[str, bytes], tuple[int, int]]:
-    try:
-        with opening.opened(BytesIO(body)) as opened:
-            width, height = opened.size
-            kind = "JPEG" if opened.format == "MPO" else opened.format  # with a phone's depth map behind it
-            require(width * height <= rules.MOST_PIXELS[kind or ""], rules.TOO_MANY_PIXELS)
-            largest = rules.WIDTHS[-1]
-            opened.draft("RGB", (largest, largest))  # a JPEG is decoded no larger than needed
-            picture = _on_white(_upright(opened))
-        sizes = {w: rules.shown_size(*picture.size, w) for w in rules.WIDTHS}
-        return {str(w): _encoded(picture, size) for w, size in sizes.items()}, sizes[largest]
-    except Refused:
-        raise
-    except Exception as broken:  # a decoder fails in many ways; each means the same to the person
-        raise Refused(rules.NOT_A_PHOTO) from broken
-
-
-def _upright(picture: Image.Image) -> Image.Image:
-    """Of all that a camera wrote only the way up is looked at: the library would write the rest anew, or fail to."""
-    said = picture.getexif()
-    for tag in set(said) - {ExifTags.Base.Orientation}:
-        del said[tag]
-    ImageOps.exif_transpose(picture, in_place=True)
-    return picture
-
-
-def _on_white(picture: Image.Image) -> Image.Image:
-    if picture.mode == "I;16":  # a scanner's grey, which would be cut off at 255: all white
-        picture = picture.point(lambda shade: shade / 256).convert("L")
-    if picture.mode in ("RGBA", "LA", "PA") or "transparency" in picture.info:
-        seen = picture.convert("RGBA")
-        white = Image.new("RGB", seen.size, "white")
-        white.paste(seen, mask=seen.getchannel("A"))
-        return white
-    return picture.convert("RGB")
-
-
-def _encoded(picture: Image.Image, size: tuple[int, int]) -> bytes:
-    shown = picture if size == picture.size else picture.resize(size, Image.Resampling.LANCZOS)
-    bare = Image.frombytes("RGB", shown.size, shown.tobytes())  # pixels only: no EXIF, profile or comment
-    made = BytesIO()
-    bare.save(made, "JPEG", quality=_QUALITY, optimize=True, progressive=True)
-    return made.getvalue()
 
 
 def _stored(

@@ -42,6 +42,12 @@ NOT_A_PHOTO = Refusal(
     N_("请传 JPEG、PNG、WebP 或 HEIC 照片；用手机重新拍一张再传也可以。"),
     422,
 )
+DECODER_FAILED = Refusal(
+    "decoder_failed",
+    N_("这张照片处理失败，没有保存。"),
+    N_("请把照片缩小或截图后重新上传；如果仍然失败，请联系社区工作人员。"),
+    422,
+)
 HEIC = replace(NOT_A_PHOTO, code="heic")
 """For programs of the first release, which refused such photos."""
 NOT_A_DOCUMENT = Refusal(
@@ -83,14 +89,21 @@ _ACTIVE = (b"/JavaScript", b"/Launch", b"/EmbeddedFile", b"/RichMedia")
 
 def kind_of(head: bytes) -> str:
     """What the first bytes say: ``photo``, ``pdf``, ``heic``, or nothing we take. The name is never asked."""
-    if head.startswith((b"\xff\xd8\xff", b"\x89PNG\r\n\x1a\n")):
-        return "photo"
-    if head[:4] == b"RIFF" and head[8:12] == b"WEBP":
-        return "photo"
     if head.startswith(b"%PDF-"):
         return "pdf"
+    return {"": "", "HEIF": "heic"}.get(detect_image_format(head), "photo")
+
+
+def detect_image_format(head: bytes) -> str:
+    """The key of `MOST_PIXELS` that the first bytes name; empty for anything else."""
+    if head.startswith(b"\xff\xd8\xff"):
+        return "JPEG"
+    if head.startswith(b"\x89PNG\r\n\x1a\n"):
+        return "PNG"
+    if head[:4] == b"RIFF" and head[8:12] == b"WEBP":
+        return "WEBP"
     if head[4:8] == b"ftyp" and head[8:12] in _HEIC_BRANDS:
-        return "heic"
+        return "HEIF"
     return ""
 
 

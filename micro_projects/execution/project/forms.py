@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
+from typing import IO, Any
 
 from flask_babel import lazy_gettext as _l
 from wtforms import (
@@ -27,7 +27,7 @@ from micro_projects.community.files.forms import (
     TableField,
     UploadField,
 )
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import Prepared, prepare_with_exif
 from micro_projects.execution.firms.rules import Said, credit_code
 from micro_projects.execution.invoices.forms import RequestPayment as RequestPayment
 from micro_projects.execution.procurement.rules import PAPERS
@@ -176,11 +176,10 @@ class EvidenceField(UploadField):
 
     told = exif.NOTHING
 
-    def pre_validate(self, form: Any) -> None:
-        """Ask the photo before it is drawn anew without all that."""
-        if self.data:
-            self.told = exif.told(self.data.stream)
-        super().pre_validate(form)
+    def prepares(self, stream: IO[bytes]) -> Prepared:
+        """Keep the photo's time and position, which the stored copies no longer contain."""
+        prepared, self.told = prepare_with_exif(stream)
+        return prepared
 
 
 class EvidenceForm(Form):

@@ -1,0 +1,179 @@
+"""The program that decodes one uploaded image. `decoding.py` starts it anew for each upload.
+
+It imports nothing of the application. It loads its libraries, gives up its rights, and only then reads the image
+from standard input. Its answer on standard output is one line of JSON followed by the JPEG files.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import errno
+import json
+import os
+import resource
+import struct
+import sys
+import warnings
+from contextlib import suppress
+from importlib import import_module
+from io import BytesIO
+from typing import IO, Any
+
+from PIL import ExifTags, Image, ImageOps
+
+JPEG_QUALITY = 82
+PLUGINS = {
+    "JPEG": ("MpoImagePlugin", "TiffImagePlugin"),
+    "PNG": ("TiffImagePlugin",),
+    "WEBP": ("WebPImagePlugin", "TiffImagePlugin"),
+    "HEIF": ("TiffImagePlugin",),
+}
+"""What Pillow would import halfway through an image, when files can no longer be opened. EXIF is in TIFF format."""
+
+_PR_SET_NO_NEW_PRIVS = 38
+_LANDLOCK_CREATE_RULESET, _LANDLOCK_RESTRICT_SELF = 444, 446
+_LANDLOCK_FILE_RIGHTS = {1: 13, 2: 14, 3: 15, 4: 15}
+"""How many file-system rights each version of Landlock knows; later versions know at least 16."""
+
+
+def load_plugins(image_format: str) -> None:
+    """Import everything that reading this format and writing JPEG needs."""
+    Image.preinit()
+    for name in PLUGINS[image_format]:
+        import_module(f"PIL.{name}")
+    if image_format == "HEIF":
+        from pillow_heif import register_heif_opener
+
+        register_heif_opener(thumbnails=False, depth_images=False, aux_images=False, decode_threads=1)
+
+
+def confine_process(cpu_seconds: int, memory_bytes: int) -> None:
+    """Irreversibly limit time and memory, and give up opening files and sockets."""
+    if sys.platform == "linux":
+        _apply_landlock()
+        _lower_limit(resource.RLIMIT_AS, memory_bytes)  # macOS rejects this limit
+    _lower_limit(resource.RLIMIT_CPU, cpu_seconds)
+    for limit in (resource.RLIMIT_CORE, resource.RLIMIT_FSIZE, resource.RLIMIT_NOFILE):
+        _lower_limit(limit, 0)
+
+
+def _lower_limit(limit: int, value: int) -> None:
+    _, current = resource.getrlimit(limit)
+    lowest = value if current == resource.RLIM_INFINITY else min(value, current)
+    resource.setrlimit(limit, (lowest, lowest))
+
+
+def _apply_landlock() -> None:
+    """A Landlock ruleset without rules denies what needs no descriptor: deleting files, tracing other processes."""
+    libc, long = ctypes.CDLL(None, use_errno=True), ctypes.c_long
+    version = libc.syscall(long(_LANDLOCK_CREATE_RULESET), None, long(0), long(1))
+    if version < 1:  # before Linux 5.13, or switched off
+        return
+    files = (1 << _LANDLOCK_FILE_RIGHTS.get(version, 16)) - 1
+    tcp = 0b11 if version >= 4 else 0
+    signals_and_abstract_sockets = 0b11 if version >= 6 else 0
+    denied = struct.pack("QQQ", files, tcp, signals_and_abstract_sockets)
+    ruleset = libc.syscall(long(_LANDLOCK_CREATE_RULESET), denied, long(len(denied)), long(0))
+    if (
+        ruleset < 0
+        or libc.prctl(_PR_SET_NO_NEW_PRIVS, long(1), long(0), long(0), long(0))
+        or libc.syscall(long(_LANDLOCK_RESTRICT_SELF), long(ruleset), long(0))
+    ):
+        raise OSError(ctypes.get_errno(), "Landlock could not be applied")
+    os.close(ruleset)
+
+
+def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
+    """The answer's first line and one JPEG for each of the job's widths."""
+    with Image.open(stream, formats=(job["format"],)) as image:
+        if not job["widths"]:
+            return {"exif": _read_exif(image)}, []
+        if image.width * image.height > job["max_pixels"]:
+            return {"error": "too_many_pixels"}, []
+        exif = _read_exif(image)
+        largest = max(job["widths"])
+        image.draft("RGB", (largest, largest))  # a JPEG is decoded no larger than needed
+        _turn_upright(image)
+        picture = _flatten_on_white(image)
+    widths = [min(width, picture.width) for width in job["widths"]]
+    encoded = {width: _encode_jpeg(picture, width) for width in set(widths)}
+    files = [encoded[width] for width in widths]
+    return {"exif": exif, "size": picture.size, "lengths": [len(file) for file in files]}, files
+
+
+def _read_exif(image: Image.Image) -> dict[str, Any]:
+    """Time and position as plain values. Cameras write all sorts of things: one may be readable without the other."""
+    found: dict[str, Any] = {}
+    with suppress(Exception):
+        tags = image.getexif().get_ifd(ExifTags.IFD.Exif)
+        found["taken"] = str(tags.get(ExifTags.Base.DateTimeOriginal, ""))[:40]
+        found["offset"] = str(tags.get(ExifTags.Base.OffsetTimeOriginal, ""))[:40]
+    with suppress(Exception):
+        tags = image.getexif().get_ifd(ExifTags.IFD.GPSInfo)
+        found["latitude"] = _to_degrees(tags[2]) * (-1 if str(tags[1]).startswith("S") else 1)
+        found["longitude"] = _to_degrees(tags[4]) * (-1 if str(tags[3]).startswith("W") else 1)
+    return found
+
+
+def _to_degrees(parts: Any) -> float:
+    degrees, minutes, seconds = parts
+    return float(degrees) + float(minutes) / 60 + float(seconds) / 3600
+
+
+def _turn_upright(image: Image.Image) -> None:
+    """Only the orientation is kept: Pillow would write the other tags anew, and fails on malformed ones."""
+    tags = image.getexif()
+    for tag in set(tags) - {ExifTags.Base.Orientation}:
+        del tags[tag]
+    ImageOps.exif_transpose(image, in_place=True)
+
+
+def _flatten_on_white(image: Image.Image) -> Image.Image:
+    if image.mode == "I;16":  # a scanner's grey, which would be cut off at 255: all white
+        image = image.point(lambda shade: shade / 256).convert("L")
+    if image.mode in ("RGBA", "LA", "PA") or "transparency" in image.info:
+        layer = image.convert("RGBA")
+        white = Image.new("RGB", layer.size, "white")
+        white.paste(layer, mask=layer.getchannel("A"))
+        return white
+    return image.convert("RGB")
+
+
+def _encode_jpeg(picture: Image.Image, width: int) -> bytes:
+    size = width, max(1, round(picture.height * width / picture.width))
+    scaled = picture if size == picture.size else picture.resize(size, Image.Resampling.LANCZOS)
+    bare = Image.frombytes("RGB", scaled.size, scaled.tobytes())  # pixels only: no EXIF, profile or comment
+    output = BytesIO()
+    bare.save(output, "JPEG", quality=JPEG_QUALITY, optimize=True, progressive=True)
+    return output.getvalue()
+
+
+def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
+    warnings.simplefilter("ignore")
+    load_plugins(job["format"])
+    confine_process(job["cpu_seconds"], job["memory_bytes"])
+    try:
+        return decode_image(BytesIO(sys.stdin.buffer.read()), job)
+    except Image.DecompressionBombError:
+        return {"error": "too_many_pixels"}, []
+    except (ImportError, MemoryError):
+        raise
+    except Exception as error:  # a decoder fails in many ways; each means the same to the user
+        if isinstance(error, OSError) and error.errno == errno.EMFILE:  # a late import: not the image's fault
+            raise
+        return {"error": "unreadable"}, []
+
+
+def main() -> None:
+    """Run the job given as JSON in the first argument."""
+    try:
+        answer, files = _run_job(json.loads(sys.argv[1]))
+    except Exception as error:
+        answer, files = {"error": repr(error)}, []
+    sys.stdout.buffer.writelines([json.dumps(answer).encode(), b"\n", *files])
+    sys.stdout.buffer.flush()
+
+
+if __name__ == "__main__":
+    main()
+    os._exit(0)  # the interpreter's clean-up would add a tenth to the cost of a small photo

@@ -1,0 +1,148 @@
+"""Runs `decoder.py` on an uploaded image, so that no image library reads it in a process that holds keys.
+
+The decoder gets the image and nothing else: no settings, no environment, no open file or connection.
+Its answer is treated as untrusted input.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import selectors
+import signal
+import subprocess  # nosec B404
+import sys
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+from importlib.util import find_spec
+from pathlib import Path
+from threading import BoundedSemaphore
+from typing import IO, Any
+
+from micro_projects.community.files import rules
+from micro_projects.kernel.refusal import Refused, require
+
+DECODER = Path(__file__).with_name("decoder.py")
+CPU_SECONDS = 30
+TIMEOUT_SECONDS = 50
+"""Below the 60 seconds for which nginx waits by default."""
+MEMORY_BYTES = 1024**3
+MAX_ANSWER_BYTES = 64 * 1024**2
+
+_SLOTS = BoundedSemaphore(2)
+"""How many decoders a web worker runs side by side: each may need several hundred megabytes."""
+_REFUSALS = {"too_many_pixels": rules.TOO_MANY_PIXELS, "unreadable": rules.NOT_A_PHOTO}
+_log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class DecodedPhoto:
+    """A photo re-encoded as JPEG in each of `rules.WIDTHS`, with the size of the largest."""
+
+    files: dict[str, bytes]
+    width: int
+    height: int
+    exif: Mapping[str, Any]
+
+
+def decode_photo(body: bytes) -> DecodedPhoto:
+    """Refused when it is no readable photo, has too many pixels, or exceeds the decoder's limits."""
+    answer, rest = _ask_decoder(body, rules.WIDTHS)
+    try:
+        width, height = (int(side) for side in answer["size"])
+        files, start = {}, 0
+        for name, length in zip(rules.WIDTHS, answer["lengths"], strict=True):
+            files[str(name)] = rest[start : start + length]
+            start += length
+        all_jpeg = all(rules.detect_image_format(file) == "JPEG" for file in files.values())
+        if not (all_jpeg and start == len(rest) and 0 < width < 2**31 and 0 < height < 2**31):
+            raise ValueError("not the JPEG files that were asked for")
+        return DecodedPhoto(files, *rules.shown_size(width, height, rules.WIDTHS[-1]), dict(answer["exif"]))
+    except (KeyError, TypeError, ValueError, OverflowError) as error:
+        raise _report_failure(repr(error)) from error
+
+
+def read_exif(body: bytes) -> Mapping[str, Any]:
+    """The time and position that a photo records, without decoding its pixels."""
+    exif = _ask_decoder(body, ())[0].get("exif")
+    return exif if isinstance(exif, dict) else {}
+
+
+def _ask_decoder(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
+    image_format = rules.detect_image_format(body)
+    require(image_format, rules.NOT_A_PHOTO)
+    job = {
+        "format": image_format,
+        "widths": widths,
+        "max_pixels": rules.MOST_PIXELS[image_format],
+        "cpu_seconds": CPU_SECONDS,
+        "memory_bytes": MEMORY_BYTES,
+    }
+    try:
+        with _SLOTS:
+            line, _, rest = _run_decoder(job, body).partition(b"\n")
+        answer = dict(json.loads(line[:4096]))
+    except (OSError, TypeError, ValueError, RecursionError) as error:
+        raise _report_failure(repr(error)) from error
+    if reason := str(answer.get("error", "")):
+        raise Refused(_REFUSALS[reason]) if reason in _REFUSALS else _report_failure(reason)
+    return answer, rest
+
+
+def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:
+    # -S and -P: neither start-up hooks of installed packages nor the application's folder are loaded.
+    with subprocess.Popen(  # nosec B603
+        [sys.executable, "-S", "-P", DECODER, json.dumps(job)],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        env=_build_environment(),
+        cwd="/",
+        close_fds=True,
+        start_new_session=True,
+    ) as process:
+        assert process.stdin is not None
+        assert process.stdout is not None
+        try:
+            with suppress(BrokenPipeError), process.stdin:  # it ended early: its answer says why
+                process.stdin.write(body)
+            output = _read_answer(process.stdout)
+        finally:
+            with suppress(ProcessLookupError, PermissionError):
+                os.killpg(process.pid, signal.SIGKILL)
+    if not output:
+        raise ChildProcessError(f"no answer, exit status {process.returncode}")
+    return output
+
+
+def _read_answer(pipe: IO[bytes]) -> bytes:
+    """Unlike `communicate`, this also limits how much is read."""
+    deadline, output = time.monotonic() + TIMEOUT_SECONDS, bytearray()
+    with selectors.DefaultSelector() as selector:
+        selector.register(pipe, selectors.EVENT_READ)
+        while (remaining := deadline - time.monotonic()) > 0 and selector.select(remaining):
+            chunk = os.read(pipe.fileno(), 65536)
+            if not chunk:
+                return bytes(output)
+            output += chunk
+            if len(output) > MAX_ANSWER_BYTES:
+                raise ChildProcessError("the answer is too long")
+    raise TimeoutError(f"no answer within {TIMEOUT_SECONDS} seconds")
+
+
+@cache
+def _build_environment() -> dict[str, str]:
+    """Only where the image libraries are, and the interpreter's own if it needs to be told."""
+    specs = (find_spec(name) for name in ("PIL", "pillow_heif"))
+    folders = dict.fromkeys(str(Path(spec.origin).parent.parent) for spec in specs if spec and spec.origin)
+    inherited = {name: os.environ[name] for name in ("LD_LIBRARY_PATH", "PYTHONHOME") if name in os.environ}
+    return {**inherited, "PYTHONPATH": os.pathsep.join(folders)}
+
+
+def _report_failure(reason: str) -> Refused:
+    _log.warning("the image decoder failed: %.300r", reason)
+    return Refused(rules.DECODER_FAILED)

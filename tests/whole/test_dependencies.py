@@ -1,0 +1,34 @@
+"""The wheel declares ranges; the locks are exact and lie within them."""
+
+import re
+
+from hatchling.metadata.core import ProjectMetadata
+from hatchling.plugin.manager import PluginManager
+from packaging.requirements import Requirement
+
+from support.code import ROOT
+
+
+def read_lock(name):
+    return re.findall(r"^([a-z0-9-]+)\S*==(\S+)", (ROOT / "requirements" / name).read_text(), re.M)
+
+
+def test_the_wheel_admits_the_locked_versions_and_later_fixes():
+    declared = [Requirement(one) for one in ProjectMetadata(str(ROOT), PluginManager()).core.dependencies]
+    ranges = {one.name: one.specifier for one in declared}
+    locked = [(name, version) for name, version in read_lock("run.txt") if name in ranges]
+    assert {name for name, _ in locked} == set(ranges)
+    for name, version in locked:
+        assert version in ranges[name], name
+        assert f"{version}.1" in ranges[name], name
+        assert "0" not in ranges[name], name
+
+
+def test_no_discontinued_package_is_locked():
+    assert not {"pi-heif"} & {name for name, _ in read_lock("test.txt")}
+
+
+def test_the_lists_that_share_an_environment_agree():
+    tested, documentation = read_lock("test.txt"), read_lock("docs.txt")
+    names = {name for name, _ in tested}
+    assert {pin for pin in documentation if pin[0] in names} <= set(tested)
