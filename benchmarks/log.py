@@ -136,7 +136,7 @@ def append(app: Flask) -> None:
     with act() as now:
         disclosing.disclose(
             "cycle.ended",
-            say("周期结束"),
+            say("年度结束"),
             place_id=place.id,
             path=place.path,
             at=now,

@@ -70,7 +70,7 @@ def notice(n: int, form: str) -> dict[str, Any]:
     return {
         **paper.frame("2026年提议公开", place.name, "FT-LH-2026-D1"),
         "paper": form,
-        "lead": f"提议公开：2026年周期共收到{n}件提案，公示期满后进入商议。对其中任何一件或对程序，都可以提出异议。",
+        "lead": f"提议公开：2026年度共收到{n}件提案，公示期满后进入商议。对其中任何一件或对程序，都可以提出异议。",
         "note": "",
         "tables": [printing.table(glance)],
         "block": None,
@@ -78,7 +78,7 @@ def notice(n: int, form: str) -> dict[str, Any]:
         "period": {
             "last": "2026年3月9日 周一 24:00",
             "count": "公示 5 个工作日，公布当天不算。",
-            "law": "本周期规则包。",
+            "law": "本年度实施细则。",
         },
         "object": printing.ways(BASE, "FT-LH-2026-D1", place, Pack()),
         "contact": printing.contact(BASE, "FT-LH-2026-D1", place),

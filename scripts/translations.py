@@ -40,6 +40,8 @@ FORMS = re.compile(r"\{[^{|}]*\|[^{|}]*\}")
 NEXT_SENTENCE = re.compile(
     r"""\{\{ _\(["']([^"']+)["'][^{}]*\}\}(?:\{% (?:if [^%]*|endif )%\})*(?=\{\{ _\(["']([^"']+))"""
 )
+FORMER = "former.po"
+"""Earlier wordings that stored rows may still use as their message id; these are never obsolete."""
 UNTRANSLATED = "# zh only"
 OTHER_LANGUAGE = re.compile(r"""<(\w+)[^>]*\slang=["']zh[^>]*>[^<]*</\1>""")
 
@@ -104,9 +106,8 @@ def faults(root: Path = ROOT) -> list[str]:
     for file, entry in in_english(root):
         english[entry.context, _ids(entry)[0]].append((file.name, entry))
     for key, entries in english.items():
-        file, entry = entries[0]
         if key not in code:
-            wrong.append(f"{file}: obsolete: {_short(key[1])}")
+            wrong += [f"{f}: obsolete: {_short(key[1])}" for f, _ in entries if f != FORMER]
             continue
         wrong += [f"{f}: {what}: {_short(key[1])}" for f, e in entries for what in _faults_of(e, code[key])]
         if len({str(e.string) for _, e in entries}) > 1:

@@ -125,7 +125,7 @@ def _needing(place: Place, who: Hit) -> Group:
 def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
     year = queries.open_year(place.id, now)
     if year is None:
-        yield Group(_("提案和附议"), [], _("现在没有开放的周期。"))
+        yield Group(_("提案和附议"), [], _("现在没有开放的年度。"))
         return
     cycle, window = year
     there = queries.proposals(who.entry)

@@ -22,13 +22,15 @@ from micro_projects.kernel.subject import Described
 from micro_projects.web.access import may
 from micro_projects.web.sentence import AgendaDue, say
 
+OPENING_MOTION = N_("同意按公布的实施细则和日程，启动%(year)d年度民生微实事。")
+
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """A cycle as others speak of it."""
     rows = db.session.scalars(select(Cycle).where(Cycle.id.in_(ids)))
     return {
         c.id: Described(
-            _("%(year)d年周期", year=c.year),
+            _("%(year)d年度", year=c.year),
             url_for("front.cycle", place=c.code.rpartition("-")[0], year=c.year),
         )
         for c in rows
@@ -43,8 +45,8 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             c.ref,
             c.code,
-            say(N_("启动%(year)d年民生微实事周期"), year=c.year),
-            say(N_("同意按公布的规则包和日程，启动%(year)d年民生微实事周期。"), year=c.year),
+            say(N_("启动%(year)d年度民生微实事"), year=c.year),
+            say(OPENING_MOTION, year=c.year),
             hashlib.sha256(c.pack_json.encode()).digest(),
         )
         for c in rows
@@ -61,9 +63,9 @@ def interested(subject_id: int) -> set[int]:
     return set()
 
 
-OPEN_IT = N_("核对并启动%(year)d年周期")
-PLAN_WAITS = N_("%(year)d年周期等居民议事会表决")
-BEGIN_ONE = N_("%(place)s现在没有周期，居民还不能提案：筹备一个新周期")
+OPEN_IT = N_("核对并启动%(year)d年度")
+PLAN_WAITS = N_("%(year)d年度等居民议事会表决")
+BEGIN_ONE = N_("%(place)s现在没有年度，居民还不能提案：筹备新年度")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:

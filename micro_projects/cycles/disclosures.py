@@ -11,14 +11,14 @@ from micro_projects.kernel.refusal import N_
 KINDS = (
     DisclosureKind(
         "cycle.postponed",
-        N_("周期顺延"),
-        N_("规则包公示占用了提案征集的时间，各阶段的日期顺延时公开。"),
+        N_("年度顺延"),
+        N_("实施细则公示占用了提案征集的时间，各阶段的日期顺延时公开。"),
         "cycle.postpone",
     ),
     DisclosureKind(
         "cycle.ended",
-        N_("周期结束"),
-        N_("周期里的提案和项目全部了结后公开。"),
+        N_("年度结束"),
+        N_("年度里的提案和项目全部了结后公开。"),
         "cycle.end",
     ),
 )

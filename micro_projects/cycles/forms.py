@@ -190,7 +190,7 @@ for _entry in ENTRIES.values():
 class OpenCycle(Form):
     """One press: what will be published stands above it."""
 
-    submit = SubmitField(_l("启动周期，公布规则"))
+    submit = SubmitField(_l("启动年度工作，公布规则"))
 
 
 LEAD = timedelta(days=14)

@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
 WRONG_PACK = Refusal(
-    "wrong_pack", N_("规则包里有一条不合规定：%(what)s"), N_("请改好这一项，再提交一次。"), 422
+    "wrong_pack", N_("实施细则里有一条不合规定：%(what)s"), N_("请改好这一项，再提交一次。"), 422
 )
 
 RULES = voting.RULES
@@ -40,8 +40,8 @@ _CHOICE = N_("请从列表里选择。")
 _CHANNELS = N_("请从列表里选择投票渠道，每种一次。")
 _OPEN_TO_ALL = N_("网上和纸质至少要有一种：投票点和投票码只是补充。")
 _NO_KEY = N_("只用纸质选票时没有加密的选票，用不着回执码，也用不着三人保管钥匙；请去掉。")
-_RESERVES = N_("两项预备金合计不能超过资金池的一半。")
-_CAP = N_("一个项目的上限不能超过居民投票可用的%(budget)s（资金池扣掉两项预备金）。")
+_RESERVES = N_("两项预备金合计不能超过年度资金的一半。")
+_CAP = N_("一个项目的上限不能超过居民投票可用的%(budget)s（年度资金扣掉两项预备金）。")
 _OVERSHOOT = N_("可超出的金额不能多于应急预备金，因为超出的部分由它出。")
 _ABOVE = N_("不能多于“%(other)s”，否则这一条永远用不上。")
 _AFTER = N_("要比“%(other)s”长，否则轮不到这一步。")

@@ -112,15 +112,15 @@ def notice_ground(pack: Pack, kind: str) -> str:
     """On what a notice's period rests: the line of the rule pack, and the guidance it comes from where there is any."""
     days, standard = pack.notice_days.get(kind), Pack().notice_days.get(kind)
     if days is None:
-        return str(_("本周期规则包没有给这一类规定公示期，公布即可，不等期满"))
+        return str(_("本年度实施细则没有给这一类规定公示期，公布即可，不等期满"))
     line = _of_part("notice_days", kind, days)
     if days != standard:
-        return str(_("本周期规则包“公示工作日”：%(line)s（本社区自定）", line=line))
+        return str(_("本年度实施细则“公示工作日”：%(line)s（本社区自定）", line=line))
     if "notice_days" in SOURCE:
-        return str(_("本周期规则包“公示工作日”：%(line)s（%(guidance)s）", line=line, guidance=_(SHENZHEN)))
+        return str(_("本年度实施细则“公示工作日”：%(line)s（%(guidance)s）", line=line, guidance=_(SHENZHEN)))
     return str(
         _(
-            "本周期规则包“公示工作日”：%(line)s（系统默认；%(guidance)s没有规定这个期限）",
+            "本年度实施细则“公示工作日”：%(line)s（系统默认；%(guidance)s没有规定这个期限）",
             line=line,
             guidance=_(SHENZHEN),
         )

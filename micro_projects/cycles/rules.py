@@ -44,8 +44,8 @@ NEEDED = {
 }
 """Offices that an administrator gives and some step waits for (invariant 14), with where each is usually held."""
 
-NO_CYCLE = Refusal("no_cycle", N_("没有这个周期。"), N_("请从社区主页选择年份。"), 404)
-CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区这一年的周期已经建好。"), N_("请打开已有的周期。"))
+NO_CYCLE = Refusal("no_cycle", N_("没有这个年度。"), N_("请从社区主页选择年份。"), 404)
+CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区这一年度已经建好。"), N_("请打开已有的年度。"))
 WRONG_PHASES = Refusal(
     "wrong_phases",
     N_("阶段的日期先后不对。"),
@@ -62,7 +62,7 @@ NOT_PROPOSING = Refusal(
 )
 
 NOT_FINISHED = Refusal(
-    "not_finished", N_("这个周期还有没办完的提案或项目。"), N_("全部办完后，系统会自动结束周期。")
+    "not_finished", N_("本年度还有没办完的提案或项目。"), N_("全部办完后，系统会自动结束年度。")
 )
 
 

@@ -17,10 +17,10 @@ from micro_projects.kernel.refusal import N_
 BEFORE, PROPOSE, D1, DELIBERATE, D2, RESOLVE, D3, EXECUTE, AFTER = range(-1, 8)
 
 WORDS = {
-    "planned": N_("这个周期正在筹备，等居民议事会表决是否启动。"),
-    "moved": N_("启动周期的动议已经通过，等街道专员启动。"),
-    "dropped": N_("动议没有通过，这个周期没有启动；改好日程和规则，可以再交议事会表决。"),
-    "pack": N_("这个周期的规则正在公示；公示结束后开始征集提案。"),
+    "planned": N_("本年度正在筹备，等居民议事会表决是否启动。"),
+    "moved": N_("启动年度工作的动议已经通过，等街道专员启动。"),
+    "dropped": N_("动议没有通过，本年度没有启动；改好日程和规则，可以再交议事会表决。"),
+    "pack": N_("本年度的规则正在公示；公示结束后开始征集提案。"),
     "soon": N_("提案征集还没有开始。"),
     "proposing": N_("社区里急、小、难的事，现在可以提出来，也可以附议邻居的提案。"),
     "screening": N_("提案征集已经结束，正在核对附议、做初审；每件提案的去向和理由都会公示。"),
@@ -40,7 +40,7 @@ WORDS = {
     "counting": N_("投票已经截止，正在计票，等议事会确认。"),
     "decided": N_("投票结果正在公示，有不同意见可以提异议。"),
     "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员看着办。"),
-    "ended": N_("这个周期的提案和项目都办完了，账也结清了。"),
+    "ended": N_("本年度的提案和项目都办完了，账也结清了。"),
 }
 """What people read about today, by the reason a cycle stands where it does."""
 BY_COUNCIL = {
@@ -49,7 +49,7 @@ BY_COUNCIL = {
     "decided": N_("议事会的表决结果正在公示，有不同意见可以提异议。"),
 }
 """Instead of those, where the council resolves."""
-NOTHING_BUILT = N_("这个周期已经结束，没有立项，账也结清了。")
+NOTHING_BUILT = N_("本年度已经结束，没有立项，账也结清了。")
 """Instead of ``ended``, where no project was born."""
 
 

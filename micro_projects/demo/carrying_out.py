@@ -41,7 +41,7 @@ def look_back(stage: Stage, codes: Sequence[str], lessons: dict[str, str], year:
     works = [recalled(stage, code) for code in codes]
     evaluating.evaluate(stage, works, {code: lessons[code] or LESSON for code in codes})
     stage.until(lambda: has_ended(stage, year), 60, "the cycle ends")
-    stage.step("C3", "周期结束，余款退回", f"/c/{stage.cast.code}/{year}")
+    stage.step("C3", "年度结束，余款退回", f"/c/{stage.cast.code}/{year}")
 
 
 def has_ended(stage: Stage, year: int) -> bool:

@@ -363,7 +363,7 @@ def settle(stage: Stage, works: Sequence[Work]) -> None:
         page = stage.by("finance").submit(
             f"/projects/{work.code}/settle", text="按合同和核实工程量决算，无争议。"
         )
-        stage.step("X9", "决算，结余退回资金池，质保金单列", page)
+        stage.step("X9", "决算，结余退回年度资金，质保金单列", page)
 
 
 def release_retention(stage: Stage, code: str) -> None:

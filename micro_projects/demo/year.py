@@ -86,13 +86,13 @@ class Year:
             **{name: f"{self._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()},
         )
         page = stage.by("moderator").send(plan, confirm="1")
-        stage.step("C1", "周期方案提交议事会", page)
+        stage.step("C1", "年度方案提交议事会", page)
         code = meeting.hold(stage, self.place, lambda text: (14, 1, 1))
-        stage.step("C1", "议事会表决通过启动周期", f"/sessions/{code}")
+        stage.step("C1", "议事会表决通过启动年度工作", f"/sessions/{code}")
         page = stage.by("officer").submit(f"{self.base}/open")
-        stage.step("C1", "街道启动周期，规则包公示", page)
+        stage.step("C1", "街道启动年度工作，实施细则公示", page)
         proposing.see_through(stage, f"{self.code}-C1")
-        stage.step("C2", "名册核对，规则包公示期满", f"{self.base}")
+        stage.step("C2", "名册核对，实施细则公示期满", f"{self.base}")
 
     def propose(self, ideas: tuple[Idea, ...], every: int = 1) -> None:
         """P1–P3: one `every` so many days, each by another resident; the last but one finds too few to second it."""
@@ -205,7 +205,7 @@ class Year:
         neighbours.mend(stage, works[1].code, works[1].contractor)
         evaluating.evaluate(stage, works, {code: idea.lesson for code, idea in self.codes.items()})
         stage.pass_days(3)
-        stage.step("C3", "周期结束，余款退回", self.base)
+        stage.step("C3", "年度结束，余款退回", self.base)
         banking.bring_statement(stage, banking.FEE)
 
     def release_retention(self) -> None:

@@ -12,8 +12,8 @@ from micro_projects.kernel.refusal import N_
 KINDS = (
     DisclosureKind(
         "notice.C1",
-        N_("规则包公示"),
-        N_("周期启动时公开冻结的规则包全文、各阶段最早日期和名册人数。"),
+        N_("实施细则公示"),
+        N_("年度启动时公开冻结的实施细则全文、各阶段最早日期和名册人数。"),
         "cycle.open",
         days="notice_days.C1",
     ),

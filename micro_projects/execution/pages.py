@@ -201,7 +201,7 @@ def _flow(whole: page_queries.Whole) -> dict[str, Any]:
     if whole.contract:
         kept = _("质保金%(sum)s另存", sum=balances["retention"]) if balances["retention"] else ""
         stages.append((_("已拨付"), balances["paid"], kept))
-    where = _("按出资比例退回") if others else _("退回资金池")
+    where = _("按出资比例退回") if others else _("退回年度资金")
     return {
         "stages": stages,
         "sources": [(_("公共资金"), stages[0][1] - others), (_("居民和单位出资"), others)]

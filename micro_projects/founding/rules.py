@@ -7,7 +7,7 @@ from datetime import date
 from micro_projects.kernel.refusal import N_, Refusal
 
 ALREADY = Refusal(
-    "founded_already", N_("这里已经有一个辖区。"), N_("要添加社区、人员或席位，请登录后从工作台办理。")
+    "founded_already", N_("这里已经有一个辖区。"), N_("要添加社区、人员或席位，请登录后从“待办”办理。")
 )
 NOT_FOUNDED = Refusal(
     "not_founded", N_("这里还没有辖区。"), N_("请先建立辖区：micro-projects found 表格.xlsx。")

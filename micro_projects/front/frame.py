@@ -52,9 +52,9 @@ def _navigation(who: Actor | None) -> list[dict[str, Any]]:
             items.append((_("我的社区"), url_for("front.community", place=mine)))
             if notices := link("notices.of_place", place=mine):
                 items.append((_("公示"), notices))
-        items.append((_("工作台"), url_for("front.desk")))
+        items.append((_("待办"), url_for("front.desk")))
         if letters := link("letters.inbox"):
-            items.append((_("来信 %(n)d") % {"n": who.unread} if who.unread else _("来信"), letters))
+            items.append((_("消息 %(n)d") % {"n": who.unread} if who.unread else _("消息"), letters))
         if "admin" in who.roles:
             items.append((_("账号和角色"), url_for("people.administration")))
         if "auditor" in who.roles and (audit := link("audits.desk")):

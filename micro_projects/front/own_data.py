@@ -42,7 +42,7 @@ WRITTEN = {
     "impression": ("author_id", N_("实地看过的印象")),
     "person_request": ("person_id", N_("请社区核对的登记")),
     "follow": ("person_id", N_("关注")),
-    "letter": ("person_id", N_("来信")),
+    "letter": ("person_id", N_("消息")),
 }
 """Tables in which somebody's own words, or words to them, stand: whose they are, and what they are called."""
 SECRETS = {

@@ -168,7 +168,7 @@ def _at_home(
             if ballot := _open_now(who, line.place, votes, ()):
                 more = [(usual.label, usual.url), *usual.more] if usual else []
                 return replace(
-                    ballot, text=_("上一个周期的投票还在进行。%(text)s", text=ballot.text), more=more
+                    ballot, text=_("上一年度的投票还在进行。%(text)s", text=ballot.text), more=more
                 )
     return usual
 
@@ -223,7 +223,7 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "roll": at_hand.roll,
         "cycles": [
             {
-                "title": _("%(year)d年周期", year=y.cycle.year),
+                "title": _("%(year)d年度", year=y.cycle.year),
                 "state": _(CYCLE_STATES[y.cycle.state]),
                 "pool": Money(y.cycle.pack.pool),
                 "url": link("front.cycle", place=place.code, year=y.cycle.year),
@@ -253,7 +253,7 @@ HELP = (
     ("代办 窗口 不会上网 帮忙 地址 电话", N_("不方便上网：社区窗口代办"), "front.help_page"),  # zh only
     ("名册 登记 搬家 户号 改名 手机号", N_("我在名册上的登记"), "people.roll_check"),  # zh only
     ("附议", N_("附议：邻居提的事您也想办，在提案页上按“附议”"), "front.home"),  # zh only
-    ("来信 通知 短信", N_("来信"), "letters.inbox"),  # zh only
+    ("来信 通知 短信", N_("消息"), "letters.inbox"),  # zh only
 )
 """Words for which the program's own pages are the answer."""
 

@@ -105,7 +105,7 @@ def words(one: PassedOn) -> str:
 def drawn(one: PassedOn, form: str) -> bytes:
     """`png` for a telephone, `pdf` for the wall."""
     ask, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
-    return _drawn(one, form, ask, note, _("网址的方形码"))
+    return _drawn(one, form, ask, note, _("网址的二维码"))
 
 
 @lru_cache(maxsize=64)

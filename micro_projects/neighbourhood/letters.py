@@ -33,7 +33,7 @@ ON = N_("您反映的“%(title)s”的问题没有按时答复，已经转给�
 STILL = N_("您反映的“%(title)s”的问题没有按时答复，逾期已经公开；仍由区专员办理，%(due)s前答复。")
 
 
-MANY = N_("%(number)d件居民反映没有按时答复，现在由您办理，期限见工作台。")
+MANY = N_("%(number)d件居民反映没有按时答复，现在由您办理，期限见“待办”。")
 
 
 def many(person: int, number: int, now: datetime) -> None:

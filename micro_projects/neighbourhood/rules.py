@@ -213,7 +213,7 @@ JOINED_LATER = Refusal(
 NO_CONTACT = Refusal(
     "matter_no_contact",
     N_("反映人没有留联系方式。"),
-    N_("请把答复写在这里；反映人凭查询码或者来信能看到。"),
+    N_("请把答复写在这里；反映人凭查询码或者消息能看到。"),
 )
 NOT_DUE = Refusal("matter_not_due", N_("这件事还在期限内。"), N_("请等期限过后再看。"))
 SEEN = Refusal("matter_seen", N_("内容已经公开。"), N_("请刷新页面。"))

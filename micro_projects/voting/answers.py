@@ -231,7 +231,7 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
         return {"now": _("对它内容的异议成立，这个文本不能审定，所以这一轮作废以后不再表决。")}
     came_back = proposal.state_since >= round_.state_since
     if came_back and is_not_repeated(round_):
-        return {"now": _("这一轮作废以后，资金池里已经没有钱办它，不再重新表决。")}
+        return {"now": _("这一轮作废以后，年度资金中已经没有钱办它，不再重新表决。")}
     return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
 
 

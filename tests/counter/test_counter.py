@@ -292,7 +292,7 @@ def test_in_english_communities_and_notices_have_their_english_names(client, sto
     assert "莲花社区" not in client.get("/").text
     found = client.get("/search?q=FT-LH-2026-C1").text
     assert 'href="/notices/FT-LH-2026-C1"' in found
-    assert "规则包" not in found
+    assert "实施细则" not in found
 
 
 def test_a_slip_for_somebody_in_office_is_offered_to_the_administrator_alone(client, story):

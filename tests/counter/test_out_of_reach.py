@@ -50,7 +50,7 @@ def never_signs_in(proposal):
 
 def asked(login="worker1"):
     query = select(Letter).filter_by(person_id=counter.person_of(login)).order_by(Letter.id)
-    return [one for one in db.session.scalars(query) if "收不到来信" in one.msgid]
+    return [one for one in db.session.scalars(query) if "收不到消息" in one.msgid]
 
 
 @pytest.mark.parametrize("reached_by", ["account", "sms", ""])
@@ -149,9 +149,9 @@ def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(s
     story.pass_days(13)
     (letter,) = asked()
     visits = Visits(inside, clock)
-    assert "带到2027年周期" in visits.sees("worker1", "/letters")
+    assert "带到2027年度" in visits.sees("worker1", "/letters")
     assert proposal.code in visits.sees("worker1", letter.url)
-    assert "带到下一个周期" in visits.sees("worker1", f"/proposals/{proposal.code}")
+    assert "带到下一年度" in visits.sees("worker1", f"/proposals/{proposal.code}")
 
 
 def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):

@@ -101,8 +101,8 @@ def test_planned_moved_opened(client, app, founded, clock):
 
     move(app, founded, clock)
     desk = client.get("/desk").get_data(as_text=True)
-    assert "核对并启动2026年周期" in desk
-    assert "启动周期，公布规则" in client.get("/c/FT-LH/2026/open").get_data(as_text=True)
+    assert "核对并启动2026年度" in desk
+    assert "启动年度工作，公布规则" in client.get("/c/FT-LH/2026/open").get_data(as_text=True)
     assert client.post("/c/FT-LH/2026/open").headers["Location"] == "/c/FT-LH/2026"
     assert client.post("/c/FT-LH/2026/open").status_code == 409
 
@@ -128,7 +128,7 @@ def test_planned_moved_opened(client, app, founded, clock):
         ({"add_step": "0.01"}, "只能填¥0.10到¥1,000.00"),
         ({"entering_days": "9"}, "只能填1 个工作日到3 个工作日：拖得越久，选票越难保管"),
         ({"variation_reserve": "60"}, "只能填0%到50%"),
-        ({"variation_reserve": "30", "urgent_reserve": "30"}, "不能超过资金池的一半"),
+        ({"variation_reserve": "30", "urgent_reserve": "30"}, "不能超过年度资金的一半"),
         ({"retention": "150"}, "请填写 0 到 100 之间的数"),
         ({"retention": "50"}, "只能填0%到10%：扣得太多"),
         ({"majority": "1/0"}, "请填写 0 到 100 之间的数"),
@@ -232,9 +232,9 @@ def test_the_usual_rules_are_in_the_language_of_who_asks(client, founded):
 
 def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
     sign_in(client, "moderator")
-    assert "莲花社区现在没有周期" in client.get("/desk").get_data(as_text=True)
+    assert "莲花社区现在没有年度" in client.get("/desk").get_data(as_text=True)
     assert plan(client, quorum="100").status_code == 303
-    assert "现在没有周期" not in client.get("/desk").get_data(as_text=True)
+    assert "现在没有年度" not in client.get("/desk").get_data(as_text=True)
     with app.app_context(), act() as now:
         cycle = queries.cycle("FT-LH", 2026)
         actions.decided(cycle.id, carried=False, by=founded.actor("moderator", now), now=now)

@@ -63,14 +63,14 @@ def test_an_empty_desk_says_what_comes(client, founded):
     sign_in(client, "finance")
     page = client.get("/desk").get_data(as_text=True)
     assert "现在没有等您办的事" in page
-    assert "周期启动以后" in page
+    assert "年度启动以后" in page
 
 
 def test_whose_term_has_ended_is_not_told_that_no_cycle_runs(inside, founded, clock):
     cycles.opened(founded, clock.now())
     leaves(founded, "moderator", "moderator")
     page = Visits(inside, clock).sees("moderator", "/desk")
-    assert "还没有在办的周期" not in page
+    assert "还没有在办的年度" not in page
     assert "您现在没有任职" in page
 
 
@@ -84,7 +84,7 @@ def test_who_works_in_a_grid_sees_their_communitys_cycle(inside, founded, clock)
     cycles.opened(founded, clock.now())
     leaves(founded, "committee", "committee")
     takes_office(founded, "committee", "worker", "FT-LH-G1")
-    assert "看这个周期接下来的日程" in Visits(inside, clock).sees("committee", "/desk")
+    assert "看本年度接下来的日程" in Visits(inside, clock).sees("committee", "/desk")
 
 
 def test_a_cycle_is_not_hidden_by_communities_that_have_none(inside, founded, clock):
@@ -94,7 +94,7 @@ def test_a_cycle_is_not_hidden_by_communities_that_have_none(inside, founded, cl
             add_place(
                 CLOCK_ACTOR, places.place("FT"), "community", f"FT-A{number}", f"新{number}社区", "New", now
             )
-    assert "看这个周期接下来的日程" in Visits(inside, clock).sees("finance", "/desk")
+    assert "看本年度接下来的日程" in Visits(inside, clock).sees("finance", "/desk")
 
 
 def test_a_visitor_is_asked_to_sign_in(client, founded):

@@ -115,8 +115,8 @@ def test_a_posted_notice_is_found_in_the_same_act(client, app, founded, clock):
             actions.decided(cycle.id, carried=True, by=founded.actor("moderator", at), now=now)
         with act() as now:
             actions.open_cycle(founded.actor("officer", at), queries.cycle("FT-LH", 2026), now)
-    assert "FT-LH-2026-C1" in client.get("/search?q=规则包").get_data(as_text=True)
-    assert found(app, "资金池") == ["FT-LH-2026-C1"]
+    assert "FT-LH-2026-C1" in client.get("/search?q=实施细则").get_data(as_text=True)
+    assert found(app, "年度资金") == ["FT-LH-2026-C1"]
 
 
 def test_one_wrong_character_is_forgiven_and_help_is_found(filled, client):

@@ -133,7 +133,7 @@ def test_every_project_comes_to_its_end_and_its_page_tells_the_money(app: Flask)
         if life.contract:
             assert f"已拨付{yuan(money.paid + later)}" in text, text
         if money.back:
-            back = "按出资比例退回" if money.others else "退回资金池"
+            back = "按出资比例退回" if money.others else "退回年度资金"
             assert f"{back}{yuan(money.back)}" in text, text
 
 

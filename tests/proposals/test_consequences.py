@@ -159,7 +159,7 @@ def test_d3_substance_defers_and_nobody_moves_up(story: Story, client: Client) -
     proposal = story.selected(over=False)
     upheld(story, proposal, "D3", "substance")
     assert proposal.state == "deferred"
-    assert "对决议公开的异议成立，所以顺延；钱留在资金池" in client.get(f"/proposals/{proposal.code}").text
+    assert "对决议公开的异议成立，所以顺延；钱留在年度资金" in client.get(f"/proposals/{proposal.code}").text
     told = select(LogEntry.sentence).where(LogEntry.kind == "proposal.moved").order_by(LogEntry.index.desc())
     assert "因对决议公开的异议成立而顺延" in db.session.scalar(told.limit(1))
     refused("wrong_state", lambda now: decision_actions.decide(story.as_("officer"), proposal, YES, now))

@@ -147,7 +147,7 @@ def test_a_letter_found_late_leaves_a_week_to_propose(year: Story, one_is_in: bo
     at = visits.takes_up(visits.letter(newest(year.cycle, "C1"), "procedure"))
     year.pass_days(10)
     assert "现在可以提出来" not in visits.sees("", "/c/FT-LH/2026")
-    assert "对规则包的异议办结以前不能提案" in visits.sees("", "/log/QH/entries")
+    assert "对实施细则的异议办结以前不能提案" in visits.sees("", "/log/QH/entries")
     visits.decides(at, outcome)
     while db.session.scalar(select(notices.holding("C1", year.cycle_id))):
         year.pass_days(1)

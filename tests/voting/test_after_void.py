@@ -57,7 +57,7 @@ def test_no_round_is_held_over_less_than_any_proposal_costs(story: Story, sees) 
     story.pass_days(1)
     assert (story.round.number, proposals.by_code(c).state) == (1, "not_funded")
     log = sees("resident01", "/log/QH/entries")
-    assert ("30天内重新投票" in log, "资金池里还剩¥5,000.00" in log) == (False, True)
+    assert ("30天内重新投票" in log, "资金中还剩¥5,000.00" in log) == (False, True)
     assert "剩下的钱不够办您的提案“健身角”，不再重新表决" in sees("resident01", "/letters")
     assert "不再重新投票" in sees("resident05", "/letters")
     assert not [finding.what for check in CHECKS for finding in check()]
@@ -133,7 +133,7 @@ def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees)
     *_, c = five_thousand_left(story, with_district=True)
     story.to(story.clock.now() + timedelta(days=30))
     page = sees("resident02", f"/proposals/{c}")
-    assert (page.count("居民投票未入选"), page.count("没有重新表决，本周期不办")) == (1, 1)
+    assert (page.count("居民投票未入选"), page.count("没有重新表决，本年度不办")) == (1, 1)
 
 
 def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:

@@ -16,7 +16,7 @@ NAME, DOOR, PLACE = "阿卜杜热合曼阿卜" * 5, "莲花北村二期三栋二
 SQUARE = drawn_code("https://projects.example.cn/activate#ABCD-EFGH-JKMN")
 END = "毕"
 """The last character of a slip, and of nothing else."""
-FRAME = {"title": "开通账号", "office": PLACE, "mark": END, "square_alt": "方格码", "until": "期限" * 12}
+FRAME = {"title": "开通账号", "office": PLACE, "mark": END, "square_alt": "二维码", "until": "期限" * 12}
 SLIPS: dict[str, dict[str, Any]] = {
     "activation_slips": {
         "way": "办法" * 28,

@@ -6,17 +6,22 @@ from flask import Flask
 from micro_projects.community.letters.rules import DISCLOSED
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
 from micro_projects.cycles import pack_table
+from micro_projects.cycles.answers import OPENING_MOTION
+from micro_projects.deliberation.council.motions.actions import is_among
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED
+from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.deliberation.discussion.council_actions import D2_TEXT, D2_WITHOUT_VOTE
 from micro_projects.disclosure.log.models import SUPPLEMENT_BEGINS
 from micro_projects.disclosure.log.rules import ONLY_OVER
 from micro_projects.disclosure.open_data.tables import old_advances
 from micro_projects.execution.acceptance.rules import ALWAYS
 from micro_projects.front import rules as front
+from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.disclosure_actions import D1_TEXT, SUPPLEMENT, SUPPLEMENT_OF_SEVERAL
 from micro_projects.voting.results.actions import RESULT, RESULT_COUNCIL, RESULT_WITH_OFFICE
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.web.language import in_english
+from micro_projects.web.sentence import AgendaDue, say
 
 
 @pytest.mark.parametrize(
@@ -52,3 +57,15 @@ def test_what_is_told_apart_after_translation_differs_in_english_too(inside: Fla
     others = {one.what for one in vars(front).values() if isinstance(one, front.Offer)} - voted
     assert not set(map(in_english, voted)) & set(map(in_english, others))
     assert in_english(pack_table.DEFAULT) != in_english(pack_table.GUIDANCE)
+
+
+def test_a_message_id_stored_by_an_older_release_still_reads_in_english(inside: Flask) -> None:
+    assert in_english("启动%(year)d年民生微实事周期") == in_english("启动%(year)d年度民生微实事")
+
+
+@pytest.mark.parametrize(("year", "same"), [(2026, True), (2027, False)])
+def test_a_motion_called_in_its_former_wording_is_still_due(year: int, same: bool) -> None:
+    former = "同意按公布的规则包和日程，启动%(year)d年民生微实事周期。"
+    item = AgendaItem(subject_id=1, text=former, text_facts='{"year":2026}', text_zh=former % {"year": 2026})
+    text = say(OPENING_MOTION, year=year)
+    assert is_among(item, [AgendaDue(Subject("cycle", 1), "FT-LH-2026", text, text)]) is same

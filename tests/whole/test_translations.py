@@ -76,6 +76,7 @@ def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> 
         ({"part": "#, fuzzy" + GOOD}, ["part.po: fuzzy: 需要%(n)s人附议。"]),
         ({"part": GOOD.replace("%(n)s people", "%(m)s people")}, ["its places are ['m'], not ['n']"]),
         ({"part": GOOD + '\nmsgid "旧的"\nmsgstr "Old"\n'}, ["part.po: obsolete: 旧的"]),
+        ({"former": '\nmsgid "旧的"\nmsgstr "Old"\n'}, []),
         ({"part": GOOD.replace("Public notice", "公示 notice")}, ["Chinese in the English"]),
         ({"other": '\nmsgid "公示"\nmsgstr "Notice"\n'}, ["two different English texts: 公示"]),
         ({"template": "<p>{{ _('公示') }}</p>{# 注 #}<b lang='zh-CN'>中文</b>"}, []),

@@ -58,7 +58,7 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
             **paper.frame(_("社区通知"), place.name, ""),
             "said": said(announcement, "zh"),
             "square": drawn_code(f"{base}{announcement.url}"),
-            "square_alt": _("打开这件事的页面的方格码"),
+            "square_alt": _("打开这件事的页面的二维码"),
             "scan": _("家里人可以扫码看"),
             "ask": _("要办理、有不明白的，请到社区服务窗口：%(address)s", address=place.address or place.name)
             + (_("，电话%(phone)s", phone=place.phone) if place.phone else ""),

@@ -33,9 +33,9 @@ BEGAN = "began"
 """The first occasion of something that people are reminded of later."""
 ANNOUNCED = "announcement"
 """Among the facts of what everybody is told: its key, by which a message that waited is known to be outdated."""
-PRIVATE = N_("有一件只给您本人看的事，请登录看来信；没有账号的，请凭当时的编号或查询码查看。")
+PRIVATE = N_("有一件只给您本人看的事，请登录查看消息；没有账号的，请凭当时的编号或查询码查看。")
 PRIVATE_UNTIL = N_(
-    "有一件只给您本人看的事，请在%(due)s前登录看来信；没有账号的，请凭当时的编号或查询码查看。"
+    "有一件只给您本人看的事，请在%(due)s前登录查看消息；没有账号的，请凭当时的编号或查询码查看。"
 )
 SENT_ON = 50
 """To about so many people one act sends their letters on."""

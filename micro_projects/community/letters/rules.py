@@ -8,11 +8,11 @@ from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal
 
-NO_LETTER = Refusal("no_letter", N_("没有这封来信。"), N_("请从“来信”里重新打开。"), 404)
+NO_LETTER = Refusal("no_letter", N_("没有这条消息。"), N_("请从“消息”里重新打开。"), 404)
 NO_SUBJECT = Refusal(
     "nothing_to_follow", N_("没有可以关注的这件事。"), N_("请从它的页面上重新点“关注”。"), 404
 )
-WITHHELD = N_("这封来信的内容已遮盖。")
+WITHHELD = N_("这条消息的内容已遮盖。")
 DISCLOSED = N_("您关注的项目有新进展，请打开看看。")
 """With the fact `entry`, all that a letter keeps of a disclosure: it is read as that entry's sentence."""
 

@@ -16,7 +16,7 @@ KINDS = (
     DisclosureKind(
         "people.holders",
         N_("岗位名单"),
-        N_("启动周期时公开一个地方所有岗位由谁担任、任期到哪天；居民的监督等身份不列名。"),
+        N_("启动年度工作时公开一个地方所有岗位由谁担任、任期到哪天；居民的监督等身份不列名。"),
         "cycle.open",
     ),
     DisclosureKind(

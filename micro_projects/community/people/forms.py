@@ -71,7 +71,7 @@ class SetUpTwoStep(Form):
 class StopTwoStep(Form):
     """A code, so that nobody at an open screen can do it."""
 
-    code = StringField(_l("动态码或备用码"), [required(), at_most(20)], render_kw=_CODE)
+    code = StringField(_l("动态码或恢复码"), [required(), at_most(20)], render_kw=_CODE)
     submit = SubmitField(_l("停用两步验证"))
 
 

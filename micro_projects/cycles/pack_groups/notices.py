@@ -4,7 +4,7 @@ from micro_projects.cycles.pack_entry import Entry, Group
 from micro_projects.kernel.refusal import N_
 
 NOTICES = {
-    "C1": N_("规则包"),
+    "C1": N_("实施细则"),
     "D1": N_("提议"),
     "D2": N_("商议"),
     "D3": N_("决议"),

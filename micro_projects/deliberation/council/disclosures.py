@@ -86,7 +86,7 @@ CODES = {
         "to_office": N_("交街道决定"),
     },
     "purpose": {
-        "cycle.open": N_("启动周期"),
+        "cycle.open": N_("启动年度工作"),
         "proposal.advance": N_("提案交付表决"),
         "proposal.readmit": N_("恢复初审未通过的提案"),
         "proposal.ask_district": N_("提请区里复议"),

@@ -194,7 +194,7 @@ COUNTER_ONLY = Refusal(
 MAY_NOT_LEAVE_OUT = Refusal(
     "may_not_leave_out",
     N_("“%(code)s”有规定的办理时限，必须列入这次会议。"),
-    N_("只有启动周期、项目变更、终止项目可以这次不列；请把它勾选回来。"),
+    N_("只有启动年度工作、项目变更、终止项目可以这次不列；请把它勾选回来。"),
     422,
 )
 LEFT_OUT_WITHOUT_REASON = Refusal(

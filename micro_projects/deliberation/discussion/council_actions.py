@@ -33,11 +33,11 @@ from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.web.sentence import say
 
 D2_TEXT = N_(
-    "商议公开：%(year)d年周期有%(count)d件提案经议事会同意交付表决，文本、价格、意见和表决结果附后。"
+    "商议公开：%(year)d年度有%(count)d件提案经议事会同意交付表决，文本、价格、意见和表决结果附后。"
     "公示期内，对其中任何一件或对程序，都可以提出异议。"
 )
 D2_WITHOUT_VOTE = N_(
-    "商议公开：%(year)d年周期有%(count)d件提案交付表决，其中%(few)d件扣除回避后应到不足五人，没有经过议事会表决；"
+    "商议公开：%(year)d年度有%(count)d件提案交付表决，其中%(few)d件扣除回避后应到不足五人，没有经过议事会表决；"
     "文本、价格、意见和表决结果附后。公示期内，对其中任何一件或对程序，都可以提出异议。"
 )
 COMMENTS_SHOWN = 20

@@ -28,7 +28,7 @@ ANSWER_LATE = N_("答复居民提问，逾期%(days)d天：%(title)s")
 GIVE = N_("给出专业意见：%(title)s")
 QUOTE = N_("专业意见逾期，可委托报价：%(title)s")
 MERGE = N_("是否同意合并：%(title)s")
-AGENDA = N_("周期%(cycle)s的提案开始商议：可以对议题提出意见")
+AGENDA = N_("年度%(cycle)s的提案开始商议：可以对议题提出意见")
 REPORT = N_("写踏勘情况：%(title)s")
 REPORT_LATE = N_("写踏勘情况，逾期%(days)d天：%(title)s")
 

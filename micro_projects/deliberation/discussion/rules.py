@@ -75,7 +75,7 @@ MERGE_DAYS = 10
 AGENDA_OVER = Refusal(
     "agenda_over", N_("对议题提意见的期限已经过了。"), N_("没有意见不影响程序；仍可以在会上发言。")
 )
-AGENDA_DONE = Refusal("agenda_done", N_("本周期的议题意见已经登记并公开。"), N_("公开后不再改动。"))
+AGENDA_DONE = Refusal("agenda_done", N_("本年度的议题意见已经登记并公开。"), N_("公开后不再改动。"))
 AGENDA_EARLY = Refusal(
     "agenda_early", N_("还没有提案进入商议，没有议题可以提意见。"), N_("请等提案进入商议后再提。")
 )

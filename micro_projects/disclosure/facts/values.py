@@ -24,7 +24,7 @@ DATE = re.compile(r"\d{4}-\d\d-\d\d")
 
 
 SUBJECTS = {
-    "cycle": N_("周期"),
+    "cycle": N_("年度"),
     "proposal": N_("提案"),
     "project": N_("项目"),
     "round": N_("投票轮次"),

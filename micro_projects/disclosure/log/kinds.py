@@ -19,7 +19,7 @@ class NoticeKind:
 KINDS = {
     kind.code: kind
     for kind in (
-        NoticeKind("C1", N_("规则包公示"), N_("提案征集")),
+        NoticeKind("C1", N_("实施细则公示"), N_("提案征集")),
         NoticeKind("D1", N_("提议公开"), N_("进入商议")),
         NoticeKind("D2", N_("商议公开"), N_("交付表决")),
         NoticeKind("D3", N_("决议公开"), N_("街道审定")),

@@ -32,14 +32,14 @@ GIVEN = N_("%(place)s：%(name)s从%(since)s起担任%(role)s。")
 ENDED = N_("%(place)s：自%(until)s起，%(name)s不再担任%(role)s。")
 PASSWORD = N_("%(place)s：管理员重设了%(name)s的登录密码，%(until)s前不能经手付款。")
 POSTPONED = N_(
-    "规则包公示结束以后才能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
+    "实施细则公示结束以后才能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
 )
 POSTPONED_HELD = N_(
-    "对规则包的异议办结以前不能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
+    "对实施细则的异议办结以前不能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
 )
-CYCLE_ENDED = N_("%(year)d年民生微实事周期结束：全部提案和项目都已了结，剩余资金退回财政。")
+CYCLE_ENDED = N_("%(year)d年度民生微实事结束：全部提案和项目都已了结，剩余资金退回财政。")
 CYCLE_ENDED_CARRYING = N_(
-    "%(year)d年民生微实事周期结束：全部提案和项目都已了结，剩余资金按规则包的比例结转下年，其余退回财政。"
+    "%(year)d年度民生微实事结束：全部提案和项目都已了结，剩余资金按实施细则的比例结转下年，其余退回财政。"
 )
 UNNAMED = ("supervisor", "contractor")
 """Roles whose holders are not listed: residents drawn by lot, and firms, which contracts name."""

@@ -331,7 +331,7 @@ FILES_HIDDEN = {
 }
 DECLINED = N_("您提出的遮盖%(code)s没有得到确认，内容照常公开。")
 APPEALED = N_("收到对遮盖%(code)s的申诉；裁决以前，原文封存，不销毁。")
-APPEAL_RECEIVED = N_("您对遮盖%(code)s的申诉已登记；有了决定会来信告诉您。")
+APPEAL_RECEIVED = N_("您对遮盖%(code)s的申诉已登记；有了决定会通知您。")
 UPHELD = N_("对遮盖%(code)s的申诉成立，遮盖的部分已经恢复公开。")
 REJECTED = N_("对遮盖%(code)s的申诉不成立，遮盖的部分不恢复。")
 DESTROYED = N_("遮盖%(code)s的申诉期已过，%(count)d个部分的原文已经销毁；其余部分照常可以核对。")

@@ -52,7 +52,7 @@ def _days(label: Any = None) -> IntegerField:
     return IntegerField(
         label or _l("几个工作日内改好"),
         [Optional(), NumberRange(1, 60, _l("请填写1到60之间的整数。"))],
-        description=_l("不填就按规则包的整改时限。"),
+        description=_l("不填就按实施细则的整改时限。"),
     )
 
 

@@ -40,7 +40,7 @@ NOT_WAITING = Refusal(
 ENTERED_ANEW = Refusal(
     "account_entered_anew",
     N_("刚刚又登记了一个账户（尾号%(tail)s），原来那个已经不用，什么也没有改动。"),
-    N_("请从工作台重新打开，打电话核实新登记的账户。"),
+    N_("请从“待办”重新打开，打电话核实新登记的账户。"),
 )
 HEARD_OTHER = Refusal(
     "heard_other",

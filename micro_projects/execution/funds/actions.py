@@ -30,18 +30,18 @@ from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
 OPENED = N_(
-    "%(year)d年资金池到账%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"
+    "%(year)d年度资金到账%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"
 )
-RESERVED = N_("居民投票的预算%(amount)s已从资金池冻结。")
-RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从资金池冻结。")
-VOIDED = N_("投票作废，预算%(amount)s退回资金池。")
-VOIDED_IN_PART = N_("投票作废，预算中的%(amount)s退回资金池；%(kept)s留给还可能经复议立项的提案。")
+RESERVED = N_("居民投票的预算%(amount)s已从年度资金冻结。")
+RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从年度资金冻结。")
+VOIDED = N_("投票作废，预算%(amount)s退回年度资金。")
+VOIDED_IN_PART = N_("投票作废，预算中的%(amount)s退回年度资金；%(kept)s留给还可能经复议立项的提案。")
 WITHOUT_VOTE = {
-    VOIDED: N_("表决作废，预算%(amount)s退回资金池。"),
-    VOIDED_IN_PART: N_("表决作废，预算中的%(amount)s退回资金池；%(kept)s留给还可能经复议立项的提案。"),
+    VOIDED: N_("表决作废，预算%(amount)s退回年度资金。"),
+    VOIDED_IN_PART: N_("表决作废，预算中的%(amount)s退回年度资金；%(kept)s留给还可能经复议立项的提案。"),
 }
 OVER_KEPT = N_("还可能经复议立项的提案超出投票预算%(amount)s，按冻结的规则从应急预备金留出。")
-REST = N_("投票预算没有用完的%(amount)s已退回资金池。")
+REST = N_("投票预算没有用完的%(amount)s已退回年度资金。")
 
 
 class Move(NamedTuple):

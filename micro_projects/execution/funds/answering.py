@@ -24,7 +24,7 @@ def trail(place: Place, year: int) -> list[tuple[str, str]]:
     """The way down to the money of a cycle."""
     home = f"/c/{place.code}"
     money = url_for("funds.money", place=place.code, year=year)
-    return [(named(place), home), (_("%(year)d年周期", year=year), f"{home}/{year}"), (_("资金"), money)]
+    return [(named(place), home), (_("%(year)d年度", year=year), f"{home}/{year}"), (_("资金"), money)]
 
 
 def titles(cycle_id: int) -> dict[str, str]:

@@ -12,8 +12,8 @@ from micro_projects.kernel.refusal import N_
 KINDS = (
     DisclosureKind(
         "money.open",
-        N_("资金池到账"),
-        N_("周期启动、资金到账并划出预备金时公开分录。"),
+        N_("年度资金到账"),
+        N_("年度启动、资金到账并划出预备金时公开分录。"),
         "cycle.open",
     ),
     DisclosureKind(
@@ -31,7 +31,7 @@ KINDS = (
     DisclosureKind(
         "money.release",
         N_("预算退回"),
-        N_("投票没有用完或作废的预算退回资金池时公开分录。"),
+        N_("投票没有用完或作废的预算退回年度资金时公开分录。"),
         "funds.release_rest",
     ),
     DisclosureKind(
@@ -86,7 +86,7 @@ KINDS = (
     DisclosureKind(
         "money.reduce",
         N_("变更减少"),
-        N_("变更减少金额、退回资金池时公开分录。"),
+        N_("变更减少金额、退回年度资金时公开分录。"),
         "project.take_effect",
     ),
     DisclosureKind(
@@ -104,13 +104,13 @@ KINDS = (
     DisclosureKind(
         "money.terminate",
         N_("终止退回"),
-        N_("项目终止、余款退回资金池时公开分录。"),
+        N_("项目终止、余款退回年度资金时公开分录。"),
         "project.terminate",
     ),
     DisclosureKind(
         "money.penalty",
         N_("扣违约金"),
-        N_("决算时扣下逾期违约金、转入资金池时公开天数和分录。"),
+        N_("决算时扣下逾期违约金、转入年度资金时公开天数和分录。"),
         "project.settle",
     ),
     DisclosureKind(
@@ -141,13 +141,13 @@ KINDS = (
     DisclosureKind(
         "money.return",
         N_("余款退回财政"),
-        N_("周期结束、剩余资金退回财政时公开分录。"),
+        N_("年度结束、剩余资金退回财政时公开分录。"),
         "cycle.end",
     ),
     DisclosureKind(
         "money.frozen",
         N_("资金冻结"),
-        N_("法院或审计冻结一个周期或项目的资金时公开依据、文号和经办的两个部门。"),
+        N_("法院或审计冻结一个年度或项目的资金时公开依据、文号和经办的两个部门。"),
         "funds.confirm_freeze",
     ),
     DisclosureKind(
@@ -159,19 +159,19 @@ KINDS = (
     DisclosureKind(
         "money.carry",
         N_("余款结转下年"),
-        N_("周期结束、部分余款结转到下一年时公开分录。"),
+        N_("年度结束、部分余款结转到下一年时公开分录。"),
         "cycle.end",
     ),
     DisclosureKind(
         "money.bring",
         N_("上年结转到账"),
-        N_("以前年份结转的余款进入资金池时公开从哪个周期来和分录。"),
+        N_("以前年份结转的余款进入年度资金时公开从哪个年度来和分录。"),
         "cycle.open",
     ),
     DisclosureKind(
         "money.year",
         N_("年度资金决算"),
-        N_("周期结束时公开全年按事由、按项目的合计和各科目余额。"),
+        N_("年度结束时公开全年按事由、按项目的合计和各科目余额。"),
         "cycle.end",
     ),
     DisclosureKind(

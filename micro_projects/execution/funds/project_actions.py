@@ -17,7 +17,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.sentence import Sentence, say
 
-LATE = N_("%(year)d年周期已经结束，项目%(code)s后来退回的%(amount)s交还财政。")
+LATE = N_("%(year)d年度已经结束，项目%(code)s后来退回的%(amount)s交还财政。")
 OVER = N_("项目%(code)s超出投票预算的%(amount)s，按冻结的规则由应急预备金支付。")
 
 Facts = Mapping[str, Any] | None

@@ -16,7 +16,7 @@ from micro_projects.kernel.renamed import renamed
 
 ACCOUNTS = {
     "grant": N_("财政拨入"),
-    "pool": N_("资金池"),
+    "pool": N_("年度资金"),
     "variation_reserve": N_("变更预备金"),
     "urgent_reserve": N_("应急预备金"),
     "reserved": N_("投票预算"),
@@ -97,9 +97,9 @@ STRUCK = {
 """The act that a counter-entry takes back, by the accounts that give and receive in it."""
 
 ACT_WORDS = {
-    "open": N_("周期启动"),
+    "open": N_("年度启动"),
     "reserve": N_("冻结投票预算"),
-    "release": N_("投票预算余额退回资金池"),
+    "release": N_("投票预算余额退回年度资金"),
     "overshoot": N_("超出投票预算的部分"),
     "commit": N_("立项"),
     "contract": N_("签订合同"),
@@ -111,7 +111,7 @@ ACT_WORDS = {
     "terminate": N_("项目终止"),
     "reclaim": N_("收回预付款"),
     "release_retention": N_("退还质保金"),
-    "return": N_("周期结束退回"),
+    "return": N_("年度结束退回"),
     "top_up": N_("追加拨入"),
     "bring": N_("上年结转转入"),
     "carry": N_("结转下年"),
@@ -127,7 +127,7 @@ assert {name for _, a, b in FLOWS for name in (a, b)} == set(ACCOUNTS)
 NOT_ENOUGH = Refusal(
     "not_enough_money",
     N_("“%(account)s”里只有%(balance)s，不够支出%(amount)s，没有办理。"),
-    N_("请核对金额；资金余额见本周期的资金账目页。"),
+    N_("请核对金额；资金余额见本年度的资金账目页。"),
 )
 NOTHING_TO_MOVE = Refusal("nothing_to_move", N_("金额要大于零。"), N_("请填写大于零的金额。"), 422)
 REASON_NEEDED = Refusal("reason_needed", N_("还没有写理由。"), N_("请写一两句为什么，这段话会公开。"), 422)

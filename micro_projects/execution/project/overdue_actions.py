@@ -42,7 +42,7 @@ from micro_projects.web.sentence import fill, say
 
 LATE = N_("项目%(code)s“%(title)s”：“%(what)s”已逾期，由%(holder)s办理，期限是%(due)s。")
 LEFT_OPEN = N_(
-    "项目%(code)s“%(title)s”：%(firm)s到%(due)s还没有请款。核实过的%(amount)s留着，随时可以请，决算和周期不再等它。"
+    "项目%(code)s“%(title)s”：%(firm)s到%(due)s还没有请款。核实过的%(amount)s留着，随时可以请，决算和年度不再等它。"
 )
 NO_TERM = N_(
     "项目“%(title)s”的承接单位办不了逾期的一步：经办人现在不在任期内。请管理员登记续任，或由街道更换经办人。"

@@ -11,7 +11,7 @@ NO_SUCH_FIRM = Refusal(
 NO_CONTRACTOR = Refusal(
     "no_contractor",
     N_("您还没有登记承接单位的信息，不能办理。"),
-    N_("请先在工作台的“我的单位”里填写单位名称和统一社会信用代码。"),
+    N_("请先在“待办”的“我的单位”里填写单位名称和统一社会信用代码。"),
 )
 CODE_FIXED = Refusal(
     "code_fixed",
@@ -217,7 +217,7 @@ NEEDS_COUNCIL = Refusal(
 OVER_CAP = Refusal(
     "over_cap",
     N_("变更后合计%(total)s，超过这类项目的上限%(cap)s。"),
-    N_("请减少追加金额，或分到下一个周期另行提案。"),
+    N_("请减少追加金额，或分到下一年度另行提案。"),
     422,
 )
 OVER_RESERVE = Refusal(

@@ -51,7 +51,7 @@ SETTLED_OWING_EVEN = N_(
     "没有结余。"
 )
 REMAINDER = N_("项目%(code)s“%(title)s”决算结余%(remainder)s退回。")
-PENALTY = N_("项目%(code)s“%(title)s”逾期%(days)d天完工，按合同扣违约金%(amount)s，转入资金池。")
+PENALTY = N_("项目%(code)s“%(title)s”逾期%(days)d天完工，按合同扣违约金%(amount)s，转入年度资金。")
 
 
 def begin_settling(by: Actor, project: Project, now: datetime) -> None:

@@ -21,12 +21,12 @@ from micro_projects.proposals.proposal.page_queries import Sheet
 from micro_projects.web.sentence import Sentence, say
 
 BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
-RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在资金池，不由别的提案递补。")
+RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在年度资金，不由别的提案递补。")
 OBJECTED = N_("定投票名单时，异议%(codes)s还没有办结，所以顺延。")
 ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延。")
 EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。")
 NO_MONEY = N_("上一轮作废以后，剩下的钱不够办它，所以顺延。")
-COUNTED = N_("它还没有列入投票，本周期的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
+COUNTED = N_("它还没有列入投票，本年度的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
 NO_LIST = {
     OBJECTED: N_("上一轮作废以后，异议%(codes)s还没有办结，所以顺延。"),

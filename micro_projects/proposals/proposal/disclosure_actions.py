@@ -41,11 +41,11 @@ from micro_projects.web.access import permit
 from micro_projects.web.sentence import Sentence, say
 
 D1_TEXT = N_(
-    "提议公开：%(year)d年周期共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
+    "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
     "公示期内，对通过初审的任何一件或对程序，都可以提出异议。"
 )
 D1_BEFORE = N_(
-    "提议公开：%(year)d年周期共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
+    "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
     "公示期内，对其中任何一件或对程序，都可以提出异议。"
 )
 """As entries of earlier versions say it; the log is read in English too."""

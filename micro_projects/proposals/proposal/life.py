@@ -31,7 +31,7 @@ STEPS = {
     "proposal.ballot": N_("列入居民投票"),
     "proposal.select": N_("居民投票入选"),
     "proposal.not_fund": N_("居民投票未入选"),
-    NOT_VOTED_ON: N_("没有重新表决，本周期不办"),
+    NOT_VOTED_ON: N_("没有重新表决，本年度不办"),
     "proposal.void": N_("投票作废，回到待投票"),
     "proposal.approve": N_("审定立项"),
     "proposal.refuse": N_("不予审定"),
@@ -39,7 +39,7 @@ STEPS = {
     "proposal.not_ask_district": N_("议事会不提请复议"),
     "proposal.overdue": N_("办理逾期，已公开"),
     "proposal.withdraw": N_("提案人撤回"),
-    "proposal.lapse": N_("随期限或周期结束而终止"),
+    "proposal.lapse": N_("随期限或年度结束而终止"),
     "proposal.expire": N_("逾期没有新版本，失效"),
     "proposal.urge": N_("街道按应急立项"),
     "proposal.stop": N_("异议成立，应急立项作废"),
@@ -103,14 +103,14 @@ ANSWERS_NOW = {
     "draft": N_("这是草稿，还没有提交；只有提案人和社区工作者看得到。"),
     "submitted": N_("正在征集附议：已有%(seconds)d人，需要%(needed)d人，%(until)s截止。"),
     "seconded": N_("附议已够，等待街道初审，%(until)s前办结。"),
-    "not_seconded": N_("附议人数不足，本周期没有进入初审。"),
+    "not_seconded": N_("附议人数不足，本年度没有进入初审。"),
     "screened_in": N_("初审通过，正在等提议公开期满，之后进入商议。"),
     "screened_out": N_("初审没有通过，理由见下。"),
     "deliberating": N_("正在商议：可以评论、提问；之后由居民议事会决定是否交付表决。"),
     "merged": N_("已经合并到另一件提案，请看那一件。"),
     "advanced": N_("商议已经结束，正在商议公开或补齐表决条件，之后交付表决。"),
     "not_advanced": N_("居民议事会没有同意交付表决，理由见会议纪要。"),
-    "deferred": N_("顺延：下次会议再议；本周期赶不上的，可以带着附议进入下个周期。"),
+    "deferred": N_("顺延：下次会议再议；本年度赶不上的，可以带着附议进入下一年度。"),
     "referred": N_("议事会转为诉求办理，不走项目这条路。"),
     "on_ballot": N_("已列入居民投票。"),
     "selected": N_("居民投票入选，等待决议公开期满和街道审定。"),
@@ -120,7 +120,7 @@ ANSWERS_NOW = {
     "reconsidering": N_("议事会已提请区里复议，等待区里决定。"),
     "refused_finally": N_("终局不予审定，依据和理由见下。"),
     "withdrawn": N_("提案人已经撤回。"),
-    "lapsed": N_("没有进入投票，随周期结束而终止。"),
+    "lapsed": N_("没有进入投票，随年度结束而终止。"),
     "urgent": N_("等不到投票，街道用应急预备金先办；议事会下次会议决定是否追认。"),
     "ratified": N_("等不到投票，街道用应急预备金先办；议事会已经追认。"),
     "not_ratified": N_("街道按应急立了项，议事会没有追认。"),
@@ -204,9 +204,9 @@ UNSENT = N_("这份草稿没有在%(ends)s以前提交，不再往下办。文�
 SCREENING_LATE = N_("附议已够，等待街道初审。应在%(until)s前办结，已经逾期。")
 APPROVAL_DUE = N_("已经入选，决议公开期满，等待街道审定，%(until)s前办结。")
 APPROVAL_LATE = N_("已经入选，决议公开期满，等待街道审定。应在%(until)s前办结，已经逾期。")
-MAY_BE_CARRIED = N_("顺延以后，随周期结束而终止；下个周期征集时，提案人可以带着附议再提。")
-VOTE_OVER = N_("顺延：本周期的表决已经结束，议事会不再议它；下个周期征集时，提案人可以带着附议再提。")
-NOT_CARRIED = N_("顺延：本周期的表决已经结束，带到下个周期的期限也过了；以后征集时可以重新提出。")
-CARRIED_ON = N_("顺延以后由提案人带走，本周期不再议。")
+MAY_BE_CARRIED = N_("顺延以后，随年度结束而终止；下一年度征集时，提案人可以带着附议再提。")
+VOTE_OVER = N_("顺延：本年度的表决已经结束，议事会不再议它；下一年度征集时，提案人可以带着附议再提。")
+NOT_CARRIED = N_("顺延：本年度的表决已经结束，带到下一年度的期限也过了；以后征集时可以重新提出。")
+CARRIED_ON = N_("顺延以后由提案人带走，本年度不再议。")
 APPEALED = N_("初审没有通过；提案人已经申诉，等居民议事会决定。")
 APPEAL_LOST = N_("初审没有通过；提案人申诉过，居民议事会维持了结果。")

@@ -27,7 +27,7 @@ NOT_AUTHOR = Refusal(
 SUBMITTED_ALREADY = Refusal(
     "submitted_already",
     N_("这份草稿已经提交，编号%(code)s；刚才这一步没有办理，也没有保存。"),
-    N_("请返回上一页抄下刚才写的，再到工作台打开这件提案。"),
+    N_("请返回上一页抄下刚才写的，再到“待办”打开这件提案。"),
 )
 GONE = ("withdrawn", "merged")
 """No forum and no conversation begins about such a proposal."""
@@ -46,7 +46,7 @@ PROPOSING_OVER = Refusal(
     N_("下一年开始征集时，名册上的居民都会收到通知。急着要修的，可以到社区页面“反映问题”。"),
 )
 CYCLE_CLOSED = Refusal(
-    "cycle_closed", N_("这个周期现在不接受提案。"), N_("请在社区主页查看正在进行的周期和征集时间。")
+    "cycle_closed", N_("本年度现在不接受提案。"), N_("请在社区主页查看正在进行的年度和征集时间。")
 )
 TOO_MANY_DRAFTS = Refusal(
     "too_many_drafts", N_("您已经有%(most)d份草稿没有提交。"), N_("请先提交或撤销其中一份，再写新的。")
@@ -64,11 +64,11 @@ OVER_CAP = Refusal(
     422,
 )
 CARRIED_OVER_CAP = Refusal(
-    "over_cap", OVER_CAP.why, N_("顺延的提案不能改了再带过去；请缩小范围或分期，在新的周期重新提出。"), 422
+    "over_cap", OVER_CAP.why, N_("顺延的提案不能改了再带过去；请缩小范围或分期，在新的年度重新提出。"), 422
 )
 LIMIT_REACHED = Refusal(
     "limit_reached",
-    N_("每人每周期最多提交%(most)d件提案，您已经用完。"),
+    N_("每人每年度最多提交%(most)d件提案，您已经用完。"),
     N_("可以附议别人的提案，或撤回一件后再提。"),
 )
 SIMILAR_NOT_SHOWN = Refusal(
@@ -119,7 +119,7 @@ APPEAL_USED = Refusal(
 APPEAL_OVER = Refusal(
     "appeal_over",
     N_("申诉期已在%(until)s结束。"),
-    N_("初审结果已经生效；可以在下一个周期修改后重新提出。"),
+    N_("初审结果已经生效；可以在下一年度修改后重新提出。"),
 )
 TEXT_CHANGED = Refusal(
     "text_changed",
@@ -134,7 +134,7 @@ RERUN_PENDING = Refusal(
 NEVER_REWRITTEN = Refusal(
     "never_rewritten",
     N_("对这件提案文本的异议成立时，它已经列入表决，文本没有修改、没有重新商议，不能立项。"),
-    N_("请以决议程序违反本办法为由不予立项；提案人下一周期可以重新提出。"),
+    N_("请以决议程序违反本办法为由不予立项；提案人下一年度可以重新提出。"),
 )
 BEING_VOTED_ON = Refusal(
     "being_voted_on",
@@ -145,15 +145,15 @@ MEETING_NEEDED = Refusal(
     "meeting_needed", N_("审定要写明街道会议的文号和日期。"), N_("请补上会议文号和开会日期。"), 422
 )
 NOT_DEFERRED = Refusal(
-    "not_deferred", N_("只有顺延的提案可以带到下一个周期。"), N_("其他提案请重新提出，欢迎引用原来的文字。")
+    "not_deferred", N_("只有顺延的提案可以带到下一年度。"), N_("其他提案请重新提出，欢迎引用原来的文字。")
 )
 ALREADY_CARRIED = Refusal(
-    "already_carried", N_("这件提案已经带到新的周期。"), N_("请打开新周期里的那一件查看。")
+    "already_carried", N_("这件提案已经带到新的年度。"), N_("请打开新年度里的那一件查看。")
 )
 NO_NEXT_CYCLE = Refusal(
     "no_next_cycle",
-    N_("本社区下一个周期还没有启动。"),
-    N_("下个周期开始征集后再来办；附议会一直保留。"),
+    N_("本社区下一年度还没有启动。"),
+    N_("下一年度开始征集后再来办；附议会一直保留。"),
 )
 ASK_OVER = Refusal("ask_over", N_("提请区里复议的期限已经过了。"), N_("不予审定的决定已经生效。"))
 
@@ -208,7 +208,7 @@ URGENT_TOO_DEAR = Refusal(
 )
 NOT_RATIFIED = Refusal(
     "urgent_not_ratified",
-    N_("本周期有一个应急项目没有得到追认，不能再按应急立项。"),
+    N_("本年度有一个应急项目没有得到追认，不能再按应急立项。"),
     N_("请先向议事会说明；这件事可以提成提案。"),
 )
 

@@ -146,7 +146,7 @@ class Filter(Form):
         choices=lambda: [("", _("全部")), *((k, _(v)) for k, v in acts.TOPICS.items())],
     )
     code = StringField(
-        _l("编号"), [at_most(60)], description=_l("提案、项目、周期编号的开头"), filters=[capitals]
+        _l("编号"), [at_most(60)], description=_l("提案、项目、年度编号的开头"), filters=[capitals]
     )
     since = DateField(_l("从哪天"), [Optional()])
     until = DateField(_l("到哪天"), [Optional()])

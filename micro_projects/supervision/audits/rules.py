@@ -75,7 +75,7 @@ HEARING_ALL = Refusal(
     N_("请等到%(until)s。"),
 )
 NO_DRAFT = Refusal(
-    "not_running", N_("现在没有征求意见的报告草稿。"), N_("草稿收回了的，有了新的草稿会再给您来信。")
+    "not_running", N_("现在没有征求意见的报告草稿。"), N_("草稿收回了的，有了新的草稿会再通知您。")
 )
 HEARING_OVER = Refusal(
     "hearing_over", N_("征求意见的时间已经过了。"), N_("报告公开后仍可以对其中的发现事项书面答复。")

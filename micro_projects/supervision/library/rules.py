@@ -27,7 +27,7 @@ LESSON_NEEDED = Refusal(
 NO_CYCLE = Refusal(
     "no_cycle_to_copy_into",
     N_("您的社区现在不接受提案。"),
-    N_("下个周期开始征集后再来；资料库一直都在。"),
+    N_("下一年度开始征集后再来；资料库一直都在。"),
 )
 
 

@@ -6,7 +6,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 NO_SUCH = Refusal(
     "no_evidence_of",
-    N_("没有这个编号的项目、提案或周期。"),
+    N_("没有这个编号的项目、提案或年度。"),
     N_("请用项目编号（如 FT-LH-2026-003）或“社区/年份”（如 FT-LH/2026）。"),
     404,
 )
@@ -33,7 +33,7 @@ WITHHELD_MEANWHILE = Refusal(
 )
 NOTHING_YET = Refusal(
     "nothing_disclosed_yet",
-    N_("到这个检查点为止，这个周期还没有公开过任何内容。"),
-    N_("周期启动并公开以后才有证据包；指定了检查点的，请换一个较晚的。"),
+    N_("到这个检查点为止，本年度还没有公开过任何内容。"),
+    N_("年度启动并公开以后才有证据包；指定了检查点的，请换一个较晚的。"),
     404,
 )

@@ -43,7 +43,7 @@ FIGURES: Mapping[str, tuple[str, str]] = {
         "posting %(number)s leaves “%(account)s” at %(fen)s fen",
     ),
     "carried_other": (
-        "从%(cycle)s结转%(said)s分，而那个周期结转的是%(right)s分",
+        "从%(cycle)s结转%(said)s分，而那个年度结转的是%(right)s分",
         "brings %(said)s fen forward from %(cycle)s, which carried over %(right)s",
     ),
     "carried_twice": ("%(cycle)s的结转转入了两次", "what %(cycle)s carried over comes in twice"),

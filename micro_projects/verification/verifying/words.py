@@ -250,7 +250,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "judged": ("照它自己的数字，结论不是这样", "by its own figures it comes to another result"),
     "not_the_first": ("请的不是抽签顺序里最前面的人", "did not ask the first of the lot's order"),
     "other_rule": (
-        "“%(what)s”写的是%(said)s，本周期的规则包定的是%(right)s",
+        "“%(what)s”写的是%(said)s，本年度实施细则定的是%(right)s",
         "“%(what)s” says %(said)s; the rule pack of its cycle says %(right)s",
     ),
     "other_interval": (

@@ -88,7 +88,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
     place = queries.place_of(round_)
     plain = readable(on_this_server(ADDRESS)).partition("://")[2]
     ways = [
-        _("用手机扫右边的方格码，按页面上的提示投票。"),
+        _("用手机扫右边的二维码，按页面上的提示投票。"),
         _("或者打开下面的网址，输入上面的投票码：") + f"\n{plain}",
         _("不上网的，带上身份证和这封信到社区服务窗口，工作人员当面帮您。"),
     ]
@@ -113,7 +113,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
         **_days(round_, now),
         "code_label": _("您的投票码"),
         "code_hint": _("没有字母 I、L、O、U；横线不用输"),
-        "square_alt": _("打开投票页面的方格码"),
+        "square_alt": _("打开投票页面的二维码"),
         "ways_title": _("怎么投"),
         "ways": ways,
         "notes_title": _("请知道"),

@@ -25,7 +25,7 @@ FROZEN = Refusal(
 ENDED = Refusal("group_ended", N_("这个互斥组已经取消了。"), N_("请刷新页面，查看现在的互斥组。"))
 NO_GROUP = Refusal("no_group", N_("没有这个互斥组。"), N_("请从互斥组页面选择。"), 404)
 TOO_MANY = Refusal(
-    "group_too_many", N_("一个周期最多设 %(most)s 个互斥组。"), N_("请先取消用不着的，再设新的。")
+    "group_too_many", N_("一个年度最多设 %(most)s 个互斥组。"), N_("请先取消用不着的，再设新的。")
 )
 
 

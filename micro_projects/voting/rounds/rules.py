@@ -88,7 +88,7 @@ NOT_REPEATED = "round.not_repeated"
 UPHELD = "objection"
 """The one ground that no motion names: an objection against D3 was upheld."""
 
-NO_ROUND = Refusal("no_round", N_("没有这个投票轮次。"), N_("请从社区主页或周期页面查找。"), 404)
+NO_ROUND = Refusal("no_round", N_("没有这个投票轮次。"), N_("请从社区主页或年度页面查找。"), 404)
 NO_PLACE = Refusal(
     "no_place_in_result", N_("结果里没有这个名次。"), N_("请回到结果页，从列表里选择项目。"), 404
 )
@@ -154,7 +154,7 @@ NO_VOID_REQUEST = Refusal(
 )
 NEEDS_CONSENT = Refusal(
     "needs_consent",
-    N_("这个周期已经作废过一轮，再次作废须先经区里同意。"),
+    N_("本年度已经作废过一轮，再次作废须先经区里同意。"),
     N_("请等区专员同意后再交议事会表决。"),
 )
 NO_ACCOUNT = Refusal(

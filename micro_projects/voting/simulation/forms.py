@@ -26,7 +26,7 @@ class SimulationForm(Form):
     thresholds = StringField(
         _l("最低得分试几个数"),
         [at_most(60)],
-        description=_l("最多三个，用空格隔开，例如 5 20 50。不填就用今年规则包的最低得分。"),
+        description=_l("最多三个，用空格隔开，例如 5 20 50。不填就用今年实施细则的最低得分。"),
         filters=[narrow],
     )
     submit = SubmitField(_l("比较"))

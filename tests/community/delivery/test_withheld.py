@@ -58,7 +58,7 @@ def test_inbox_and_own_data_lack_it_until_an_appeal_is_upheld(story: Story, foun
     for shown in (client.get("/letters").text, str(client.get("/account/data.json").json)):
         assert "张三" not in shown
         assert "李四" in shown
-        assert "这封来信的内容已遮盖" in shown
+        assert "这条消息的内容已遮盖" in shown
     with act() as now:
         row = queries.case(code).redaction
         redactions.appeal(story.actor("resident03"), row, "应当公开。", now)

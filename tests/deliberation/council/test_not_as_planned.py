@@ -178,7 +178,7 @@ def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:
     assert f"会议决定回避 有人提出{council.member(3).name}" in recusals
     assert f"会议决定不必回避 有人提出{council.member(4).name}" in recusals
     year = chair.open("/c/FT-LH/2026")
-    assert "这个周期没有启动" in year.text
+    assert "本年度没有启动" in year.text
     assert year.link("/c/FT-LH/cycles/new")
 
 

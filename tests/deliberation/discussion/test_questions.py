@@ -239,7 +239,7 @@ def test_a_proposal_with_more_questions_than_its_page_lists_leads_to_all(
     monkeypatch.setattr(queries, "MOST", 1)
     at = f"/proposals/{proposal.code}/discussion"
     asked(story, proposal)
-    assert "看本周期的全部提问" not in client.get(at).text
+    assert "看本年度的全部提问" not in client.get(at).text
     last = asked(story, proposal, who="resident06").token
     page = client.get(at).text
-    assert ("看本周期的全部提问" in page, "show=all" in page, last in page) == (True, True, False)
+    assert ("看本年度的全部提问" in page, "show=all" in page, last in page) == (True, True, False)

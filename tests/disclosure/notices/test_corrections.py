@@ -33,11 +33,11 @@ def said(inside, founded):
 
 
 def test_the_chain_is_whole_from_wherever_it_is_asked(said):
-    first = said("周期结束，剩余一万元。", 2025)
+    first = said("年度结束，剩余一万元。", 2025)
     other = said("另一件事。", 2026)
-    second = said("周期结束，剩余两万元。", 2026, first)
-    third = said("周期结束，剩余三万元。", 2026, second)
-    branch = said("周期结束，另有补充。", 2026, first)
+    second = said("年度结束，剩余两万元。", 2026, first)
+    third = said("年度结束，剩余三万元。", 2026, second)
+    branch = said("年度结束，另有补充。", 2026, first)
     for index in (first, second, third, branch):
         chain = correcting.chain(queries.entry("QH", index))
         assert [entry.index for entry in chain] == [branch, third, second, first]
@@ -45,12 +45,12 @@ def test_the_chain_is_whole_from_wherever_it_is_asked(said):
 
 
 def test_what_differs(said):
-    first = said("周期结束，剩余一万元。", 2025)
-    second = said("周期结束，剩余两万元。", 2026, first)
+    first = said("年度结束，剩余一万元。", 2025)
+    second = said("年度结束，剩余两万元。", 2026, first)
     old, new = (page_queries.parts(queries.entry("QH", index)) for index in (first, second))
     sentence, year = correcting.changes(old, new)
     assert sentence.parts == [
-        ("same", "周期结束，剩余"),
+        ("same", "年度结束，剩余"),
         ("gone", "一万元"),
         ("new", "两万元"),
         ("same", "。"),
@@ -60,8 +60,8 @@ def test_what_differs(said):
 
 
 def test_the_page_leads_to_the_newest_and_shows_what_changed(said, client):
-    first = said("周期结束，剩余一万元。", 2025)
-    second = said("周期结束，剩余两万元。", 2026, first)
+    first = said("年度结束，剩余一万元。", 2025)
+    second = said("年度结束，剩余两万元。", 2026, first)
     page = client.get(f"/disclosures/QH/{first}").text
     assert "以后者为准" in page
     assert f"/disclosures/QH/{second}" in page

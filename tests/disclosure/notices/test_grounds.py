@@ -13,7 +13,7 @@ def test_the_ground_is_the_line_of_the_pack_and_names_no_law_that_is_not_there(a
     pack = Pack()
     with app.test_request_context():
         assert pack_table.notice_ground(pack, "D3") == (
-            "本周期规则包“公示工作日”：决议 5 个工作日（系统默认；深圳市2015—2016年的公开指引没有规定这个期限）"
+            "本年度实施细则“公示工作日”：决议 5 个工作日（系统默认；深圳市2015—2016年的公开指引没有规定这个期限）"
         )
         own = replace(pack, notice_days={**pack.notice_days, "E1": 7})
         assert "中选 7 个工作日（本社区自定）" in pack_table.notice_ground(own, "E1")

@@ -93,7 +93,7 @@ def test_facts_of_a_rooms_own_never_pass_for_the_period(story, client):
 
 def test_the_rule_pack_shows_guidance_and_defaults(story, client):
     page = client.get("/notices/FT-LH-2026-C1").get_data(as_text=True)
-    for said in ("规则包公示", "年度资金池", "¥2,000,000.00", "公开的政府指引", "系统默认"):
+    for said in ("实施细则公示", "年度资金", "¥2,000,000.00", "公开的政府指引", "系统默认"):
         assert said in page, said
 
 

@@ -72,7 +72,7 @@ class TestCarryOver:
     def test_the_years_end_says_so(self, carrying: int, clock: ManualClock, client: Client) -> None:
         with act() as now:
             standing.cycle_ended(cycles.by_id(carrying), CLOCK_ACTOR, now)
-        assert "按规则包的比例结转下年" in client.get("/log/QH/entries").text
+        assert "按实施细则的比例结转下年" in client.get("/log/QH/entries").text
 
     def test_it_waits_for_the_next_year_to_open(
         self, founded: Founded, carrying: int, clock: ManualClock
@@ -166,11 +166,11 @@ class TestClosing:
         base = "/c/FT-LH/2026/money/postings"
         everything = client.get(base).get_data(as_text=True)
         assert "立项" in everything
-        assert "周期启动" in everything
+        assert "年度启动" in everything
         of_project = client.get(f"{base}?project={works.code}&month=2026-03").get_data(as_text=True)
-        assert "周期启动" not in of_project
+        assert "年度启动" not in of_project
         assert "立项" in of_project
-        assert "周期启动" not in of_project
+        assert "年度启动" not in of_project
         for odd in ("month=2026-13", "month=x", "project=%00", "month=9999-12", "before=9"):
             assert client.get(f"{base}?{odd}").status_code == 200
 

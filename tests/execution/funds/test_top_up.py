@@ -164,7 +164,7 @@ def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
     assert desk(works.as_("finance"), works.now) == []
     people = Visits(works.app, works.clock)
     page = people.opens("finance", path)
-    assert "周期已经结束" in page.text
+    assert "年度已经结束" in page.text
     assert "/confirm" not in page.html
     assert "已经退回" in people.presses("finance", page, "/decline").text
 

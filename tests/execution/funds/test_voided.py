@@ -95,7 +95,7 @@ def test_it_is_committed_or_goes_back_whenever_the_district_decides(
 
 def test_the_log_says_what_stays(year: Story) -> None:
     voided(year)
-    said = "预算中的¥20,000.00退回资金池；¥40,000.00留给还可能经复议立项的提案"
+    said = "预算中的¥20,000.00退回年度资金；¥40,000.00留给还可能经复议立项的提案"
     assert said in Visits(year.app, year.clock).sees("", "/log/QH/entries")
 
 
@@ -274,9 +274,9 @@ def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool)
     year.pass_days(2)
     assert (year.round.number, proposals.by_code(c).state) == (1, "not_funded")
     visits = Visits(year.app, year.clock)
-    assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本周期办不了") == 1
+    assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本年度办不了") == 1
     page = visits.sees("", f"/proposals/{c}")
-    assert [words in page for words in ("资金池里已经没有钱", "看项目办得怎么样")] == [True, False]
+    assert [words in page for words in ("年度资金中已经没有钱", "看项目办得怎么样")] == [True, False]
     assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
 
 

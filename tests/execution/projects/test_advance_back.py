@@ -137,7 +137,7 @@ def test_the_final_account_adds_up_whether_it_came_back_before_or_after(
     page = pages.opens("", "/account").html
     assert held(works)["contracted"] == 1_200
     assert sum_of(page, "各承接单位一共应得") == str(spent(works)) == "¥13,200.00"
-    assert (sum_of(page, "结余退回：资金池"), sum_of(page, "结余以外退回的")) == ("¥2,800.00", "¥2,000.00")
+    assert (sum_of(page, "结余退回：年度资金"), sum_of(page, "结余以外退回的")) == ("¥2,800.00", "¥2,000.00")
     assert ("其中决算后冲回的" in page) == (when == "after")
     assert findings() == []
     verifies(works, tmp_path)

@@ -350,7 +350,7 @@ def test_what_came_back_as_not_owed_is_owed_nowhere_and_counted_once(
     assert sum_of(page, "决算后冲回，不用再付") == sum_of(page, "其中决算后冲回的") == f"¥{back},000.00"
     assert sum_of(page, "应付承接单位") == sum_of(page, "已付，含暂扣的质保金") == f"¥{due},000.00"
     assert sum_of(page, "结余以外退回的") == "¥2,000.00"
-    assert sum_of(page, "结余退回：资金池") == f"¥{2 + back},000.00"
+    assert sum_of(page, "结余退回：年度资金") == f"¥{2 + back},000.00"
     assert "现在没有可以请的款" in pages.read("contractor1", "/payments/new")
 
 

@@ -136,7 +136,7 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
 
 def test_a_worker_hears_that_whom_they_call_has_answered_meanwhile(works: Works) -> None:
     visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
-    assert "在本人的“来信”里留一条通知" in visits.sees("worker1", at)
+    assert "在本人的“消息”里留一条通知" in visits.sees("worker1", at)
     call = visits.presses("worker1", at, "/call")
     assert "是您代为登记的，会记下来" in call.text
     works.answered(1)

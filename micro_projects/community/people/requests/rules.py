@@ -44,8 +44,8 @@ WRONG_PHONE_CODE = Refusal(
     N_("请再看一遍短信；过了十分钟，或者没有收到，请重新填一次手机号。"),
     422,
 )
-NO_REQUEST = Refusal("no_person_request", N_("没有这份申请。"), N_("请从工作台重新打开。"), 404)
-DECIDED = Refusal("request_decided", N_("这份申请已经有人办过了。"), N_("请从工作台打开下一份。"))
+NO_REQUEST = Refusal("no_person_request", N_("没有这份申请。"), N_("请从“待办”重新打开。"), 404)
+DECIDED = Refusal("request_decided", N_("这份申请已经有人办过了。"), N_("请从“待办”打开下一份。"))
 LEFT = Refusal(
     "request_of_who_left",
     N_("申请人已经不在本社区的名册上，这里不能更正。"),
@@ -54,7 +54,7 @@ LEFT = Refusal(
 IN_OFFICE = Refusal(
     "request_of_who_is_in_office",
     N_("这个证件号码的主人担任职务，账号要由区里的管理员开通或重设。"),
-    N_("请把这份申请留给管理员：他们的工作台上已经有这件事。"),
+    N_("请把这份申请留给管理员：他们的待办里已经有这件事。"),
     403,
 )
 BY_PHONE_ALONE = Refusal(

@@ -33,6 +33,12 @@ REFER = N_("本件不作为提案表决，转为诉求交有关单位办理。")
 TABLE = N_("本项搁置，留待下次会议。")
 RECUSE = N_("%(name)s回避第%(item)d项，不参加这一项的讨论和表决。")
 AS_TYPED = actions.AS_TYPED
+REWORDED_MOTIONS = {
+    "同意按公布的规则包和日程，启动%(year)d年民生微实事周期。": (  # zh only
+        "同意按公布的实施细则和日程，启动%(year)d年度民生微实事。"
+    ),
+}
+"""Former motion text → current text, so that an agenda item called before an upgrade can still be opened."""
 
 
 @in_session
@@ -87,6 +93,8 @@ def _says_the_same(item: AgendaItem, text: Sentence) -> bool:
     called = json.loads(item.text_facts).get("reason")
     if called is not None and WITHHELD in (called, text.facts.get("reason")):
         text = Sentence(text.msgid, {**text.facts, "reason": called})
+    if REWORDED_MOTIONS.get(item.text) == text.msgid:
+        text = Sentence(item.text, text.facts)
     return text.chinese() == item.text_zh
 
 

@@ -40,4 +40,4 @@ ASKED_ALREADY = Refusal(
     N_("请在资金账目页查看它的进展。"),
 )
 NO_FREEZE = Refusal("no_freeze", N_("没有这次冻结。"), N_("请从资金账目页查找。"), 404)
-NO_OWNER = Refusal("no_owner", N_("这个周期没有这个项目。"), N_("请从列表里选择。"), 422)
+NO_OWNER = Refusal("no_owner", N_("本年度没有这个项目。"), N_("请从列表里选择。"), 422)

@@ -20,10 +20,10 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
-RETURNED = N_("%(year)d年周期结束，剩余%(amount)s退回财政。")
-CARRIED = N_("%(year)d年周期结束，按规则包的比例，余款中的%(amount)s结转下一年的资金池。")
-BROUGHT = N_("%(before)s周期结转的%(amount)s已转入%(year)d年资金池。")
-MONTH = N_("%(year)d年%(month)d月资金账目：本月%(count)d笔分录，资金池余额%(pool)s，已拨付%(paid)s。")
+RETURNED = N_("%(year)d年度结束，剩余%(amount)s退回财政。")
+CARRIED = N_("%(year)d年度结束，按实施细则的比例，余款中的%(amount)s结转下一年度资金。")
+BROUGHT = N_("%(before)s年度结转的%(amount)s已转入%(year)d年度资金。")
+MONTH = N_("%(year)d年%(month)d月资金账目：本月%(count)d笔分录，年度资金余额%(pool)s，已拨付%(paid)s。")
 YEAR = N_(
     "%(year)d年资金决算：全年到账%(came_in)s，付给承接单位%(paid)s，结转下年%(carried)s，退回财政%(returned)s。"
 )

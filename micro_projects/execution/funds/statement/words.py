@@ -51,7 +51,7 @@ def where(made: Statement, year: int) -> str:
     """One sentence: how much there is, and where it is; the parts make the whole."""
     parts = used(made)
     if not parts:
-        return str(_("这个周期还没有启动，钱还没有到账。"))
+        return str(_("本年度还没有启动，钱还没有到账。"))
     said = _("，").join(
         _("%(what)s%(sum)s", what=label[:1].lower() + label[1:], sum=sum_) for label, sum_ in parts
     )

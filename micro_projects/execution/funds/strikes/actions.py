@@ -30,8 +30,8 @@ STRUCK = {
     "reclaim": N_(
         "项目%(code)s登记收回的预付款%(amount)s（第%(number)d号分录）记错了，已冲销，承接单位仍要退回。"
     ),
-    "return": N_("%(code)s周期交还财政的%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
-    "top_up": N_("%(code)s周期的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
+    "return": N_("%(code)s年度交还财政的%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
+    "top_up": N_("%(code)s年度的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
 }
 TO_CONFIRM = N_("财务说%(code)s登记到账的%(amount)s记错了，提出冲销。请对照银行流水，确认或者退回。")
 NOBODY = N_("%(code)s登记到账的%(amount)s提出了冲销，但现在没有人可以确认：请管理员再登记一位区专员。")

@@ -18,14 +18,14 @@ STRUCK = Refusal("struck_already", N_("这笔登记已经冲销。"), N_("钱确
 OPEN = Refusal(
     "strike_open",
     N_("第%(number)d号分录的冲销还在等人确认。"),
-    N_("请财务或者街道专员先确认或者退回：在工作台上，或者从项目资金来源页的“记错了怎么办”进去。"),
+    N_("请财务或者街道专员先确认或者退回：在待办里，或者从项目资金来源页的“记错了怎么办”进去。"),
 )
-OPEN_ALREADY = Refusal("strike_open", OPEN.why, N_("可以确认的同事已经收到来信。"))
+OPEN_ALREADY = Refusal("strike_open", OPEN.why, N_("可以确认的同事已经收到消息。"))
 NOT_OPEN = Refusal("no_strike_open", N_("这笔登记没有等人确认的冲销。"), N_("请刷新页面，看现在的进展。"))
 OTHER_PERSON = Refusal(
     "strike_other_person",
     N_("冲销要由另一个人确认；追加拨款的冲销要由区专员确认。"),
-    N_("可以确认的同事已经收到来信。"),
+    N_("可以确认的同事已经收到消息。"),
 )
 SHOWN = Refusal(
     "shown_by_bank",
@@ -44,8 +44,8 @@ SHARED = Refusal(
 )
 SPENT = Refusal(
     "entry_spent",
-    N_("这笔钱已经安排出去，资金池里只有%(balance)s，不能冲销。"),
-    N_("资金池里的钱够了以后再冲销；在这以前，差额留在银行核对的差异里，公开可见。"),
+    N_("这笔钱已经安排出去，年度资金中只有%(balance)s，不能冲销。"),
+    N_("年度资金够了以后再冲销；在这以前，差额留在银行核对的差异里，公开可见。"),
 )
 CLOSED = Refusal(
     "entry_closed",

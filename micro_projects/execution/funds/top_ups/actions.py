@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
-POSTED = N_("区财政为%(year)d年资金池追加拨款%(amount)s，依据%(document)s。理由：%(reason)s")
+POSTED = N_("区财政为%(year)d年度资金追加拨款%(amount)s，依据%(document)s。理由：%(reason)s")
 
 
 def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, now: datetime) -> TopUp:

@@ -21,8 +21,8 @@ STATES = {
 
 NOT_RUNNING = Refusal(
     "cycle_not_running",
-    N_("这个周期不在进行中，不能追加拨款。"),
-    N_("请核对年份；只有已经启动、还没有结束的周期可以追加。"),
+    N_("本年度不在进行中，不能追加拨款。"),
+    N_("请核对年份；只有已经启动、还没有结束的年度可以追加。"),
 )
 KNOWN = Refusal(
     "document_known",

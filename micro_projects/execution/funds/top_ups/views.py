@@ -40,7 +40,7 @@ def new_top_up(place: str, year: int) -> Any:
         url_for("funds.money", place=place, year=year),
         then=lambda number: url_for("funds.top_up", place=place, year=year, number=number),
         title=_("登记%(year)d年的追加拨款", year=year),
-        lede=_("照区里的拨款文件登记；另一个部门的同事确认以后，钱才进入资金池，并且公开。"),
+        lede=_("照区里的拨款文件登记；另一个部门的同事确认以后，钱才进入年度资金，并且公开。"),
         label=_("登记，交另一个部门确认"),
         trail=trail(community, year),
     )
