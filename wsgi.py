@@ -1,11 +1,11 @@
 """What a WSGI server serves; under ``flask --app wsgi`` the same commands as ``micro-projects``."""
 
-from micro_projects import precedence, starting
+from micro_projects import starting
 from micro_projects.app import create_app
-from micro_projects.commands import attach
+from micro_projects.commands import attach, set_library_defaults
 
+set_library_defaults()
 app = create_app()
 starting.guard_pages(app)
-precedence.give()
 for command in attach().commands.values():
     app.cli.add_command(command)

@@ -18,10 +18,11 @@ from urllib.parse import urlencode
 
 import httpx
 from flask import Flask, Response, request
-from sqlalchemy import create_engine, text
+from sqlalchemy import text
 
 from machine import durable_write, percentile, show, table
 from micro_projects.demo.visitor import Visitor
+from micro_projects.extensions import create_engine
 from support import ballot, postgres, rundir
 from support.databases import KINDS, Databases
 from support.founded import PASSWORD

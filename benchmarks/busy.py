@@ -15,10 +15,11 @@ from threading import Event
 import httpx
 from founded import one_worker
 from pages import ENDED, PAGES
-from sqlalchemy import NullPool, create_engine
+from sqlalchemy import NullPool
 
 from machine import Times, table
 from micro_projects.demo.visitor import Visitor
+from micro_projects.extensions import create_engine
 from micro_projects.turns import ACTS as TURN
 from support import postgres, rundir
 from support.founded import PASSWORD

@@ -7,7 +7,6 @@ import random
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from datetime import date, timedelta
-from functools import partial
 
 from acts import Watch
 from founded import founded_application
@@ -161,7 +160,7 @@ def play_round(watch: Watch) -> None:
         for worker in map(story.actor, ("worker1", "worker2")):
             round_ = story.round
             good = upload.check(round_, worker.id, table.encode()).good
-            with act(first=partial(entry_actions.write_file, worker, round_, good)) as now:
+            with act() as now:
                 entry_actions.enter_file(worker, round_, good, now)
         papers.finish(story, PAPER)
         assert story.close().ballots == BALLOTS + PAPER

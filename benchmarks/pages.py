@@ -11,12 +11,12 @@ from pathlib import Path
 
 from flask import Flask, template_rendered
 from flask.testing import FlaskClient
-from sqlalchemy import Connection, create_engine, text
+from sqlalchemy import Connection, text
 
 from config import from_environment
 from machine import Times, measure, show, table
 from micro_projects.app import create_app
-from micro_projects.extensions import db
+from micro_projects.extensions import create_engine, db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.listing.queries import derived
 from support import ballot, engines, quick, rundir, year

@@ -10,9 +10,10 @@ from pathlib import Path
 from flask import Flask
 from flask.testing import FlaskClient
 from pages import CHOICES, CYCLE, READER, application, bare, by_turns, filled_again, in_bulk, more
-from sqlalchemy import Connection, create_engine, text
+from sqlalchemy import Connection, text
 
 from machine import Times, table
+from micro_projects.extensions import create_engine
 from micro_projects.voting.rounds.ballot_rules import FORMS
 from support import ballot, rundir
 from support.databases import Databases

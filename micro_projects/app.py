@@ -17,13 +17,12 @@ from werkzeug.middleware.proxy_fix import ProxyFix
 from micro_projects import packages
 from micro_projects.community.people.vault import Vault
 from micro_projects.disclosure.signing.queries import signing_failed
-from micro_projects.extensions import db
+from micro_projects.extensions import configure_engine, db
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.steady import Steady
 from micro_projects.layout import top
 from micro_projects.settings import Settings, WrongSetting, from_environment
-from micro_projects.statements import Compiled
 from micro_projects.web import (
     access,
     answering,
@@ -73,7 +72,6 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         WTF_CSRF_TIME_LIMIT=24 * 3600,
         WTF_CSRF_SSL_STRICT=False,
         SEND_FILE_MAX_AGE_DEFAULT=31536000,
-        TEMPLATES_AUTO_RELOAD=False,
     )
     clock = clock or settings.clock_now()
     shared_folder.check_start(settings.shared, settings.home)
@@ -89,8 +87,8 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     packages.load_models()
     _database(app)
     app.before_request(_limit_text)  # before anything reads the form
+    receiving.init(app)  # before the CSRF check, whose error page shows what was typed
     CSRFProtect(app)
-    receiving.init(app)
     language.init(app)
     templating.init(app)
     show.init(app)
@@ -126,6 +124,7 @@ def _database(app: Flask) -> None:
             "postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME, and in a password write @ as %40"
         ) from None
     with app.app_context():
+        configure_engine(db.engine)
         if db.engine.dialect.name == "sqlite":
             Path(str(db.engine.url.database)).parent.mkdir(parents=True, exist_ok=True)
 
@@ -136,7 +135,7 @@ def _engine_options(url: str) -> dict[str, Any]:
     The application has more than a thousand statements, of some 50 kB compiled: all are kept, not the usual 500.
     Each connection to SQLite keeps few of them prepared (docs/decisions/worker-memory.md).
     """
-    every = {"hide_parameters": True, "execution_options": {"compiled_cache": Compiled(2000)}}
+    every = {"hide_parameters": True, "query_cache_size": 2000}
     if url.startswith("sqlite"):
         return {
             **every,
@@ -144,7 +143,7 @@ def _engine_options(url: str) -> dict[str, Any]:
             "pool_use_lifo": True,
             "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 128},
         }
-    return {**every, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True}
+    return {**every, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True, "pool_pre_ping": True}
 
 
 def _limit_text() -> None:
@@ -197,6 +196,8 @@ def _frame() -> dict[str, Any]:
 
 def static_url(path: str) -> str:
     """A static file's address with a part of its hash, cacheable for ever."""
+    if current_app.debug:  # the file may have been edited
+        _fingerprint.cache_clear()
     return current_app.url_for("static", filename=path, v=_fingerprint(path))
 
 

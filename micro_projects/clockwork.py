@@ -29,7 +29,7 @@ from micro_projects.community.journal.models import DueWork
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.periods import uptime_actions, uptime_watch
 from micro_projects.disclosure.signing import succession
-from micro_projects.extensions import Overtaken, db
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.due import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
@@ -304,7 +304,7 @@ def _do(job: Job, due: Due) -> bool:
             return False
         with _set(meanwhile, partial(going.pause, job)):
             found = [job.ahead(due)] if job.ahead else []
-        with act(first=job.first(due, *found) if job.first else None) as at:
+        with act() as at:
             if _is_done(job, due):
                 return False
             _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
@@ -312,7 +312,7 @@ def _do(job: Job, due: Due) -> bool:
     except Refused as refused:
         log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
         return False
-    except (_Claimed, Overtaken):
+    except _Claimed:
         log.info("done by another process: %s %s", job.name, due.key)
         return False
     except Exception:
@@ -328,7 +328,7 @@ def _is_done(job: Job, due: Due) -> bool:
 def _one_piece(job: Job, due: Due) -> bool:
     if job.piece is None:
         return False
-    with act(first=job.piece_first(due) if job.piece_first else None) as at:
+    with act() as at:
         return job.piece(due, at)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import json
+import os
 import re
 import sys
 from collections.abc import Callable, Iterator
@@ -390,8 +391,17 @@ def _wrapped(command: click.Command, signs: bool) -> click.Command:
     return made
 
 
+def set_library_defaults() -> None:
+    """For entry points: set the environment variables that libraries read when they are first imported."""
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # numpy's threads only slow down small matrices
+    os.environ.setdefault(
+        "PYPINYIN_NO_PHRASES", "true"
+    )  # we look up single characters: a tenth of the memory
+
+
 def main() -> None:
     """What ``micro-projects`` runs."""
+    set_library_defaults()
     terminal.write_anything()
     with _loading():
         command = attach()

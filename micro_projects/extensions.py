@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import gc
 import sqlite3
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
@@ -13,16 +12,14 @@ from typing import Any
 import sqlalchemy as sa
 from flask import has_request_context
 from flask_sqlalchemy import SQLAlchemy
-from flask_sqlalchemy.session import Session as FlaskSession
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Dialect, Engine
-from sqlalchemy.exc import DBAPIError, InvalidatePoolError, OperationalError
+from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import DeclarativeBase, QueryableAttribute, Session, registry
 
-from micro_projects import precedence, sqlite
+from micro_projects import sqlite
 from micro_projects.kernel.machine import Machine
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import Refused
 from micro_projects.sqlite import PRAGMAS as PRAGMAS  # where other programs look for it
 
 
@@ -85,17 +82,7 @@ class Base(DeclarativeBase):
     )
 
 
-class OneDatabase(FlaskSession):
-    """A session that does not ask, at every statement, which database its tables are in."""
-
-    def get_bind(
-        self, mapper: Any = None, clause: Any = None, bind: Any = None, **more: Any
-    ) -> Engine | Connection:
-        """The application's."""
-        return bind or self._db.engines[None]
-
-
-db = SQLAlchemy(model_class=Base, session_options={"expire_on_commit": False, "class_": OneDatabase})
+db = SQLAlchemy(model_class=Base, session_options={"expire_on_commit": False})
 
 
 def index_of_given(name: str, *columns: str) -> sa.Index:
@@ -122,60 +109,30 @@ def by_thousands(*columns: QueryableAttribute[Any]) -> None:
 # -- one writer at a time -----------------------------------------------------------------------------
 
 
-EARLY = "written_early"
-"""In a session's `info`: what was written before the act's turn, until the act has taken it over (`early.py`)."""
-
-
-class Overtaken(RuntimeError):  # noqa: N818 - what happened
-    """In its turn an act had no use for the rows that it wrote before: nothing of it is kept."""
-
-
 @contextmanager
-def write_transaction(
-    session: Session, *, shared: bool = False, early: Callable[[], None] | None = None
-) -> Iterator[None]:
-    """One write transaction on `session`; acts are serial, shared ones (ballots) only keep exclusive ones out.
+def write_transaction(session: Session, *, shared: bool = False) -> Iterator[None]:
+    """One write transaction on `session`. Writers are serial; shared ones (ballots) only exclude the others.
 
     SQLite: a fair queue (flock) before BEGIN IMMEDIATE, because its busy handler starves writers.
-    PostgreSQL: one advisory lock, and `early` before it. Either way what is read inside is the latest there is.
+    PostgreSQL: one advisory lock. Either way, reads inside the transaction see the latest data.
     """
     session.rollback()
-    session.expire_all()  # a rollback forgets only what this transaction read, not what an act before it left
+    session.expire_all()  # a rollback does not expire objects left by an earlier commit
     engine = session.get_bind()
     assert isinstance(engine, Engine)
-    with ExitStack() as afterwards, _queue(engine):
+    configure_engine(engine)  # the caller may have brought an engine of its own
+    with _queue(engine):
         try:
             connection = _begin(session, engine, shared)
-            if connection.dialect.name == "postgresql" and not (early and _turn_after(early, session)):
-                _postgresql().take_turn(_begin(session, engine, shared) if early else connection, shared)
-            if not shared or engine.dialect.name == "sqlite":
-                afterwards.enter_context(precedence.taken())
-            if not shared and gc.isenabled():
-                gc.disable()  # looking for garbage can take longer than any act, and everybody would wait for it
-                afterwards.callback(gc.enable)
+            if connection.dialect.name == "postgresql":
+                _postgresql().take_turn(connection, shared)
             yield
-            if EARLY in session.info:
-                raise Overtaken
             session.commit()
         except BaseException:
-            session.info.pop(EARLY, None)
             session.rollback()
             raise
     if engine.dialect.name == "sqlite" and not shared:
         sqlite.checkpoint(engine)
-
-
-def _turn_after(early: Callable[[], None], session: Session) -> bool:
-    """Write, then take the turn. Whatever stands in the way, all is taken back: the act finds out in its turn."""
-    with suppress(DBAPIError, Refused):
-        early()
-        session.flush()
-        if _postgresql().take_turn_or_give_way(session.connection()):
-            session.expire_all()
-            return True
-    session.info.pop(EARLY, None)
-    session.rollback()
-    return False
 
 
 def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
@@ -200,7 +157,22 @@ def _queue(engine: Engine) -> Iterator[None]:
         yield
 
 
-@event.listens_for(Engine, "do_connect")
+def create_engine(url: str | sa.URL, **options: Any) -> Engine:
+    """Create an engine that connects and begins transactions as the application's does."""
+    return configure_engine(sa.create_engine(url, **options))
+
+
+def configure_engine(engine: Engine) -> Engine:
+    """Attach our connection settings and BEGIN statements to `engine`, once. Other engines are left alone."""
+    if not engine.get_execution_options().get("configured"):
+        engine.dispose()  # connections pooled so far lack the settings
+        event.listen(engine, "do_connect", _connect)
+        event.listen(engine, "connect", _connected)
+        event.listen(engine, "begin", _begun)
+        engine.update_execution_options(configured=True)
+    return engine
+
+
 def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
     if dialect.name == "sqlite":
         sqlite.before_connecting(given[0])
@@ -208,13 +180,11 @@ def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, A
     return _postgresql().Connection.to(named)
 
 
-@event.listens_for(Engine, "connect")
 def _connected(connection: Any, record: Any) -> None:
     if isinstance(connection, sqlite3.Connection):
         sqlite.prepare(connection)
 
 
-@event.listens_for(Engine, "begin")
 def _begun(connection: Connection) -> None:
     options = connection.get_execution_options()
     write, sqlite_ = bool(options.get("write")), connection.dialect.name == "sqlite"
@@ -226,12 +196,6 @@ def _begun(connection: Connection) -> None:
     else:
         direct, one_moment = connection.connection.direct, options.get("one_moment", has_request_context())
         connection.exec_driver_sql(_postgresql().begin(write, direct=direct, one_moment=one_moment))
-
-
-@event.listens_for(Engine, "checkout")
-def _taken(connection: Any, record: Any, proxy: Any) -> None:
-    if not isinstance(connection, sqlite3.Connection) and not connection.answers():
-        raise InvalidatePoolError("the database server is gone")
 
 
 def read_one_moment() -> None:
@@ -261,13 +225,13 @@ def once_written(do: Callable[[], None]) -> None:
     db.session().info.setdefault(_LATER, []).append(do)
 
 
-@event.listens_for(Session, "after_commit")
+@event.listens_for(db.session, "after_commit")
 def _written(session: Session) -> None:
     for do in session.info.pop(_LATER, ()):
         do()
 
 
-@event.listens_for(Session, "after_soft_rollback")
+@event.listens_for(db.session, "after_soft_rollback")
 def _rolled_back(session: Session, previous: Any) -> None:
     session.info.pop(_LATER, None)
 

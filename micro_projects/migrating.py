@@ -17,7 +17,7 @@ from sqlalchemy.engine import Connection, Engine
 from sqlalchemy.exc import OperationalError
 
 from micro_projects import packages, sqlite
-from micro_projects.extensions import TRIGGERS, Base, MoneyType, Trigger, UtcDateTime
+from micro_projects.extensions import TRIGGERS, Base, MoneyType, Trigger, UtcDateTime, configure_engine
 from micro_projects.layout import top
 from micro_projects.turns import ACTS, turn
 
@@ -40,6 +40,7 @@ def upgrade(engine: Engine, to: str = "head") -> None:
     Acts wait meanwhile. For a table that a page is being made from it waits a moment only, since other pages
     would wait behind it: then the migration is taken back and tried again.
     """
+    configure_engine(engine)
     with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else turn(engine, ACTS):
         for left in reversed(range(TRIES)):
             try:
@@ -69,7 +70,7 @@ def _in_use() -> type[Exception]:
 
 def downgrade(engine: Engine, to: str = "base") -> None:
     """Take a database back to a revision."""
-    with engine.connect() as connection:
+    with configure_engine(engine).connect() as connection:
         command.downgrade(config(connection), to)
         connection.commit()
 

@@ -1,12 +1,11 @@
 """PostgreSQL as acts rely on it, whatever the server, the role, the database or a pooler in between are set to.
 
 Behind a pooler, which may hand connections round after every transaction, settings go with each transaction and nothing
-is prepared on the server. A connection to the server itself is told once, and keeps its plans (docs/postgresql.md).
+is prepared on the server. A connection to the server itself is told once, and may prepare (docs/postgresql.md).
 """
 
 from __future__ import annotations
 
-import select
 import time
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -14,7 +13,6 @@ from typing import Any, NamedTuple
 
 import psycopg
 import sqlalchemy as sa
-from psycopg.pq import TransactionStatus
 
 from micro_projects.turns import ACTS
 
@@ -26,10 +24,8 @@ READING_SECONDS = 600
 """The same for whoever only reads, and keeps nobody waiting."""
 ASKING_SECONDS = 15
 """How long the server is asked what became of a COMMIT that it did not answer."""
-TRUSTED_SECONDS = 0.1
-"""For so long after a transaction a connection is used without asking whether the server is still there."""
-PREPARED = 200
-"""Statements whose plans a connection to the server itself keeps: planning takes longer than most of them."""
+PREPARE_AFTER = 5
+"""Executions after which a direct connection prepares a statement (psycopg's default); a rollback forgets them."""
 
 NETWORK = {
     "connect_timeout": 10,
@@ -113,26 +109,6 @@ def take_turn(connection: sa.Connection, shared: bool) -> None:
     driver.turn = Turn(*row[1:4])
 
 
-_IN_THE_WAY = """
-SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY(pg_blocking_pids(pid))),
-       set_config('lock_timeout', ceil(extract(epoch FROM its) * 500)::text, true)
-FROM CAST(current_setting('deadlock_timeout') AS interval) AS its
-"""
-
-
-def take_turn_or_give_way(connection: sa.Connection) -> bool:
-    """`take_turn` for who has written already, so that the act in its turn may be waiting for those rows.
-
-    False when anybody does by now. Else it waits half as long as the server lets anybody wait before it looks for a
-    deadlock, and then fails: so that the other act is not the one that is ended.
-    """
-    if connection.exec_driver_sql(_IN_THE_WAY).scalar():
-        return False
-    take_turn(connection, shared=False)
-    connection.exec_driver_sql(_patience(IDLE_SECONDS))
-    return True
-
-
 class Unanswered(psycopg.OperationalError):
     """The connection was lost at COMMIT, and nobody could say what became of it: written, or not."""
 
@@ -145,8 +121,6 @@ class Connection(psycopg.Connection[Any]):
     turn: Turn | None = None
     again: Callable[[], psycopg.Connection[Any]]
     """Connects anew, to the same."""
-    used = 0.0
-    """When its last transaction ended."""
     direct = False
     """Whether no pooler stands in between: one would not let us know the server's process by its own number."""
 
@@ -167,23 +141,13 @@ class Connection(psycopg.Connection[Any]):
                 _told(READING_SECONDS).replace("SET LOCAL", "SET").replace("'on', true", "'on', false")
             )
             made.execute(_QUICK_TO_PACK)
-            made.prepare_threshold, made.prepared_max = 2, PREPARED
+            made.prepare_threshold = PREPARE_AFTER
         made.again = partial(psycopg.connect, **given)
         return made
 
-    def answers(self) -> bool:
-        """Whether it still can be used. One that answered just now, and has said nothing since, is not asked."""
-        try:
-            if time.monotonic() - self.used < TRUSTED_SECONDS and not _has_spoken(self.fileno()):
-                return True
-            self.execute("SELECT", prepare=False)
-        except psycopg.Error:
-            return False
-        return True
-
     def commit(self) -> None:
         """Commit; an answer that is lost is asked for again, and what is written is a success."""
-        turn, self.turn, self.used = self.turn, None, time.monotonic()
+        turn, self.turn = self.turn, None
         try:
             super().commit()
         except psycopg.Error:
@@ -191,19 +155,9 @@ class Connection(psycopg.Connection[Any]):
                 raise
 
     def rollback(self) -> None:
-        """Take all back. The driver would forget what is prepared, after every page: it may after an error."""
-        self.turn, self.used = None, time.monotonic()
-        if self.direct and self.info.transaction_status == TransactionStatus.INTRANS:
-            with self.lock:
-                self.wait(self._exec_command(b"ROLLBACK"))
+        """Roll back, and forget the transaction's id."""
+        self.turn = None
         super().rollback()
-
-
-def _has_spoken(socket: int) -> bool:
-    """Unasked, a server speaks only to say goodbye."""
-    watched = select.poll()
-    watched.register(socket, select.POLLIN)
-    return bool(watched.poll(0))
 
 
 def is_written(turn: Turn, connect: Callable[[], psycopg.Connection[Any]]) -> bool:

@@ -1,4 +1,4 @@
-"""`serve`: web workers, workshop, clockwork and signer, forked from one application, started and stopped together."""
+"""`serve`: web workers, scheduler and signer, forked from one application, started and stopped together."""
 
 from __future__ import annotations
 
@@ -18,10 +18,8 @@ from typing import Any, NoReturn
 
 from flask import Flask
 from gunicorn.app.base import BaseApplication
-from gunicorn.http import wsgi
 from sqlalchemy.orm import configure_mappers
 
-from micro_projects import cores, memory, precedence
 from micro_projects.app import TICK_MARK
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.disclosure.periods.uptime_watch import Watch
@@ -29,10 +27,10 @@ from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.extensions import db
-from micro_projects.kernel import workshop
 from micro_projects.proposals.similar.rules import weights
 from micro_projects.settings import Settings
 from micro_projects.turns import CLOCK, long_turn_if_free
+from micro_projects.web import press
 
 THREADS = 6
 THREADS_POSTGRESQL = 12
@@ -44,12 +42,14 @@ HEAD_START = 1.0
 """Seconds for the first page."""
 GARBAGE = (10_000, 10, 100)
 """When garbage is looked for. A page makes thousands of objects; looking through all stops a worker for 0.2 s."""
+MAX_REQUESTS = 50_000
+"""Requests after which a worker is replaced, which returns fragmented memory to the system."""
 PATIENCE = 20
 """Seconds that children are given to finish their requests."""
 
 
 def serve(app: Flask) -> int:
-    """Run until told to stop; when a child but the workshop dies the others are stopped. Returns the exit code.
+    """Run until told to stop; when a child dies the others are stopped. Returns the exit code.
 
     2, with one line, when others may read the keys of the log.
 
@@ -60,22 +60,14 @@ def serve(app: Flask) -> int:
         print(exposed, file=sys.stderr)  # noqa: T201 - for the person who started it
         return 2
     configure_mappers()  # once, not in each process at its first request
-    precedence.give()
+    _load_dictionaries()
     gc.freeze()
     gc.set_threshold(*GARBAGE)
     with app.app_context():
         redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
         db.session.remove()
         db.engine.dispose()  # no connection crosses a fork
-    door, inside = socket.socketpair()
-    with door, inside:
-        web = _fork(lambda: _web(app, settings, door), without=inside)
-        shop = _fork(lambda: _workshop(inside), without=door)
-        children = {
-            web,
-            shop,
-            _fork(lambda: _a_little_later(partial(_clockwork, door=door), app), without=inside),
-        }
+    children = {_fork(lambda: _web(app, settings)), _fork(lambda: _a_little_later(_clockwork, app))}
     if settings.signer:
         children.add(_fork(lambda: _a_little_later(signer, app)))
     if settings.channels:
@@ -96,9 +88,7 @@ def serve(app: Flask) -> int:
     while children:
         pid, status = os.wait()
         children.discard(pid)
-        if not told and pid == shop:
-            logging.getLogger(__name__).warning("the workshop has ended: each process does its work itself")
-        elif not told:
+        if not told:
             failed = failed or os.waitstatus_to_exitcode(status) or 1
             stop()
             told = False
@@ -110,12 +100,10 @@ def _signal(children: set[int], what: signal.Signals) -> None:
         os.kill(pid, what)
 
 
-def _fork(work: Callable[[], None], without: socket.socket | None = None) -> int:
+def _fork(work: Callable[[], None]) -> int:
     pid = os.fork()
     if pid:
         return pid
-    if without:
-        without.close()
     _die_with_parent()
     _run(work)
 
@@ -159,63 +147,27 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
         return self.app
 
 
-class _Gathered(bytearray):
-    """Takes what is meant for a socket."""
-
-    sendall = bytearray.extend
-
-
-class _HeadWithPage(wsgi.Response):  # type: ignore[misc]  # the library has no types
-    """Gunicorn writes them apart. If a machine dies between, nginx has the head and can ask no other for the page."""
-
-    sock: socket.socket | _Gathered
-
-    def write(self, arg: bytes) -> None:
-        """The first piece goes with the head in one write; later ones as they come."""
-        if self.headers_sent:
-            super().write(arg)
-            return
-        connection, self.sock = self.sock, (gathered := _Gathered())
-        try:
-            super().write(arg)
-        finally:
-            self.sock = connection
-        connection.sendall(gathered)
-
-
-def _workshop(inside: socket.socket) -> None:
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent tells us
-    memory.keep_small()
-    reading = threading.Timer(HEAD_START, _read_dictionaries)
-    reading.daemon = True
-    reading.start()
-    workshop.run(inside)
-
-
-def _read_dictionaries() -> None:
-    """Before an act asks for a proposal's words or a resident's initials: everybody would wait for the first."""
+def _load_dictionaries() -> None:
+    """Load them before forking: the processes share the memory, and no transaction waits for the first use."""
     weights("路灯", "")  # zh only
     initials("路灯")  # zh only
 
 
-def _web(app: Flask, settings: Settings, door: socket.socket) -> None:
-    memory.keep_small()
-    workshop.door = door
+def _web(app: Flask, settings: Settings) -> None:
+    press.own_process = True
     options: dict[str, Any] = {
         "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
         "workers": settings.workers,
         "threads": threads(settings.database_url),
         "worker_class": "gthread",
-        "pre_fork": cores.pre_fork,
-        "post_fork": cores.post_fork,
-        "post_request": memory.post_request,
+        "max_requests": MAX_REQUESTS if settings.workers > 1 else 0,  # a lone worker has no stand-in
+        "max_requests_jitter": MAX_REQUESTS // 2 if settings.workers > 1 else 0,
         "limit_request_line": 8190,  # as nginx: signing in names the page before, with its Chinese words
         "loglevel": "warning",
         "control_socket_disable": True,  # it would lie in the account's home, the same for every installation
     }
     if os.access(SHARED_MEMORY, os.W_OK):
         options["worker_tmp_dir"] = str(SHARED_MEMORY)
-    wsgi.Response = _HeadWithPage
     _Web(app, options).run()
 
 
@@ -258,7 +210,7 @@ def _a_little_later(work: Callable[[Flask], None], app: Flask) -> None:
         work(app)
 
 
-def _clockwork(app: Flask, door: socket.socket) -> None:
+def _clockwork(app: Flask) -> None:
     """The clock's own process: a tick at once, then every few seconds, never two together.
 
     It looks whether pages are served first, so that no gate opens before an outage is known. Of several machines one at
@@ -268,7 +220,6 @@ def _clockwork(app: Flask, door: socket.socket) -> None:
     from micro_projects.community.people.roll import carrying
     from micro_projects.disclosure.sheets.making import make_due
 
-    workshop.door = door
     mark: Path = app.extensions["settings"].home / TICK_MARK
     watch = Watch(app, app.extensions["settings"].port)
 

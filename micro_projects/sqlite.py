@@ -39,10 +39,6 @@ PRAGMAS = (
 _IN_MEMORY = (None, "", ":memory:")
 _SHARED = stat.S_ISGID | stat.S_IWGRP
 
-# The driver takes these as they are, but only after a search for an adapter that fails: most of what binding costs.
-for _kind in (bytes, memoryview, type(None)):
-    sqlite3.register_adapter(_kind, lambda value: value)
-
 
 def before_connecting(database: str) -> None:
     """See that a file that the library would make is made for whom its folder is."""

@@ -1,4 +1,4 @@
-"""Statements that are put together once: building one with SQLAlchemy takes longer than asking the database."""
+"""SQL helpers, and a cache of query objects for measured hot paths. Ordinary queries use plain `select()`."""
 
 from __future__ import annotations
 
@@ -31,7 +31,6 @@ from sqlalchemy.dialects import sqlite
 from sqlalchemy.orm import aliased
 from sqlalchemy.sql import WriteableColumnCollection
 from sqlalchemy.types import TypeEngine
-from sqlalchemy.util import LRUCache
 
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
@@ -47,6 +46,8 @@ _ALIASES: dict[tuple[Any, str], Any] = {}
 
 def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]]:
     """Call what `build` makes with values: ``db.session.execute(*_below(path, now))``.
+
+    Use it only where a profile shows that building the query matters; otherwise write a plain `select()`.
 
     `build` itself is called once, with a parameter to bind where each value goes: it may compare them, not look.
     Of an argument named ``actor`` it may look at the roles and count the rolls: it is called once for each such kind
@@ -147,27 +148,6 @@ def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
 WriteableColumnCollection.corresponding_column = _one_at_a_time(  # type: ignore[method-assign]
     WriteableColumnCollection.corresponding_column
 )
-
-
-class Compiled(LRUCache[Any, Any]):
-    """SQLAlchemy's cache, which knows a statement that was built once without hashing all its parts at every use.
-
-    Should SQLAlchemy put its keys together otherwise one day, looking up is only slower again.
-    """
-
-    def __init__(self, capacity: int) -> None:
-        super().__init__(capacity)
-        self._lasting: dict[tuple[Any, ...], Any] = {}
-
-    def get(self, key: Any, default: Any = None) -> Any:
-        """What a statement was compiled to."""
-        short = (key[0], id(key[1]), *key[2:])
-        found = self._lasting.get(short)
-        if found is None and (found := super().get(key)) is not None and found.cache_key.key is key[1]:
-            if len(self._lasting) >= self.capacity:
-                self._lasting.clear()
-            self._lasting[short] = found  # it keeps its key, so nothing else gets that id
-        return default if found is None else found
 
 
 def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEngine[Any]) -> Executable:

@@ -20,7 +20,7 @@ from sqlalchemy.exc import ArgumentError, DBAPIError
 from micro_projects import migrating, schema, sqlite
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.extensions import Base
+from micro_projects.extensions import Base, create_engine
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.tlog import merkle
@@ -103,7 +103,7 @@ def move(source: Engine, url: str) -> list[Proved]:
 def _target(url: str) -> Engine:
     if url.startswith("postgresql+psycopg://"):
         with suppress(ArgumentError, ValueError):
-            return sa.create_engine(url, hide_parameters=True)
+            return create_engine(url, hide_parameters=True)
     raise Refused(NOT_THERE, what="postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME")
 
 

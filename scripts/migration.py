@@ -12,9 +12,9 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
-from sqlalchemy import create_engine  # noqa: E402 - found on the path set above
 
 from micro_projects import migrating, packages  # noqa: E402
+from micro_projects.extensions import create_engine  # noqa: E402
 
 
 def main(slug: str) -> None:

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 os.environ.update(OPENBLAS_NUM_THREADS="1", OMP_NUM_THREADS="1")  # before numpy comes: one worker, one core
+os.environ.update(PYPINYIN_NO_PHRASES="true")  # as the entry points set it
 
 import pytest
 from _pytest import runner

@@ -7,7 +7,6 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from micro_projects.founding.sheets import GUIDE, LISTS
-from micro_projects.kernel import workshop
 from micro_projects.tables.saving import saved
 
 if TYPE_CHECKING:  # read when a workbook is written, not when the program starts
@@ -42,7 +41,6 @@ _GUIDE: Sequence[tuple[str, str]] = (
 )
 
 
-@workshop.done_there
 @lru_cache(maxsize=1)
 def template() -> bytes:
     """The empty workbook."""
@@ -81,7 +79,6 @@ def _sheet(book: Workbook, name: str) -> None:
             sheet.add_data_validation(choices)
 
 
-@workshop.done_there
 def typed(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> bytes:
     """What somebody typed on the first page, as the workbook it would have been. `above`: district to community."""
     from openpyxl import Workbook

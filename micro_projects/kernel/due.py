@@ -26,12 +26,11 @@ class Job:
 
     A `Refused` out of `run` leaves the work for the next tick; anything it returns from counts as done.
     `ahead` does slow reading and figuring before the act begins, so that nobody waits for the lock meanwhile; `run`
-    is then given its answer as well, and must see for itself that it still holds. `first` makes of that answer
-    the many rows that `run` is going to write (`act(first=…)`). One that may take minutes says `pause()` now and then.
+    is then given its answer as well, and must see for itself that it still holds.
+    One that may take minutes says `pause()` now and then.
 
     `piece` does a short part of what is too much for one act, and says whether there was one. Each is an act of its
-    own, before `ahead` and `run`; none is claimed, so each must find for itself what is left. `piece_first`
-    is to it what `first` is to `run`.
+    own, before `ahead` and `run`; none is claimed, so each must find for itself what is left.
 
     `among` is a condition that holds for a row whenever anything is due, or a function that says it once every package
     is connected; its times are those of `community.journal.waiting`. The clock asks for all kinds of work at once
@@ -48,8 +47,6 @@ class Job:
     ahead: Callable[[Due], Any] | None = None
     among: Any = None
     piece: Callable[[Due, datetime], bool] | None = None
-    first: Callable[[Due, Any], Any] | None = None
-    piece_first: Callable[[Due], Any] | None = None
     turns_on: Callable[[datetime], object] | None = None
 
 

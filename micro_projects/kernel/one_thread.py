@@ -31,12 +31,12 @@ def made_once(make: Callable[[], T]) -> Callable[[], T]:
 
 @contextmanager
 def parsing() -> Iterator[None]:
-    """Around `ast.parse`. Debian 12's Python fails in it with a SystemError when another thread parses meanwhile.
+    """Wrap `ast.parse`, which raises SystemError on Debian 12's Python if another thread parses meanwhile.
 
-    Another gets its turn there only while garbage is looked for.
+    Threads can only switch there during garbage collection, so that is paused too (CPython issue 106905).
     """
     with _parsing:
-        if looking := gc.isenabled():  # else it is an act's to turn on again, perhaps this very moment
+        if looking := gc.isenabled():  # leave it off if the caller turned it off
             gc.disable()
         try:
             yield

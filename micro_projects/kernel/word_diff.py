@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import Literal, NamedTuple, TypeAlias
 
-from micro_projects.kernel import workshop
 from micro_projects.kernel.text import CJK
 
 Kind: TypeAlias = Literal["same", "gone", "new"]
@@ -43,7 +42,6 @@ _ISLAND = 2
 """So few characters kept between two larger changes only confuse: they are folded into them."""
 
 
-@workshop.done_there
 def changes(old: str, new: str) -> list[Change]:
     """How `old` became `new`, what is gone before what is new in its stead.
 

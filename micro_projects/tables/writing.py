@@ -7,7 +7,7 @@ import io
 from collections.abc import Iterable, Sequence
 from decimal import Decimal
 
-from micro_projects.kernel import csv_file, workshop
+from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
 from micro_projects.tables.saving import saved
 
@@ -39,7 +39,6 @@ def as_xlsx(headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
     return _workbook(headings, list(rows))
 
 
-@workshop.done_there
 def _workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
     import openpyxl
     from openpyxl.utils import get_column_letter

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
 
 from sqlalchemy import ColumnElement, and_
 
@@ -86,12 +85,10 @@ def _job(
     ahead: Callable[[Round], object] | None = None,
     only: Sequence[ColumnElement[bool]] = (),
     piece: Callable[[Round], bool] | None = None,
-    rows: Callable[..., object] | None = None,
 ) -> Job:
     """A job that takes `step` on every round that `read` finds in `states` once its `due_at` has come.
 
     `ahead`: what may be found out before the lock is held, for `step`. `only`: what holds of each that is due.
-    `rows`: writes many of what was found, for a round's id.
     """
 
     def waiting(now: datetime) -> Iterator[Due]:
@@ -112,8 +109,7 @@ def _job(
 
     look = None if ahead is None else lambda due: ahead(of(due))
     part = None if piece is None else lambda due, _now: piece(of(due))
-    first = None if rows is None else lambda due, found: partial(rows, of(due).id, found)
-    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only), piece=part, first=first)
+    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only), piece=part)
 
 
 def _to_open(round_: Round) -> datetime | None:
@@ -189,7 +185,6 @@ JOBS = (
         _to_unseal,
         count_actions.unseal,
         ahead=count_actions.ready,
-        rows=count_actions.write_records,
     ),
     _job(
         "round.finish_opening",

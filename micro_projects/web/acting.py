@@ -10,7 +10,6 @@ from typing import Any
 from flask import Flask, current_app, has_request_context, request
 from flask_login import current_user
 
-from micro_projects import early
 from micro_projects.extensions import db, write_transaction
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import Clock, real_time
@@ -42,16 +41,14 @@ def real_now() -> datetime:
 
 
 @contextmanager
-def act(*, shared: bool = False, once: str = "", first: early.Rows | None = None) -> Iterator[datetime]:
+def act(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
     """One act of the procedure: ``with act() as now:`` around one action.
 
     Commits at the end; a `Refused` or any error rolls everything back. Rows loaded before are read
     again inside, under the lock. `shared` is for casting a ballot only: such acts run side by side,
     but never beside another act. `once`: a form sent again is not done again (`PAGE`, `WORDS` of `web.once`).
-    `first`: many rows that the action is going to write, for where nobody need wait for that (`early.py`).
     """
-    before = None if first is None else lambda: early.write(first, now())
-    with write_transaction(db.session(), shared=shared, early=before):
+    with write_transaction(db.session(), shared=shared):
         at = now()
         require(leapt(current_app) is None, CLOCK_LEAPT)
         if once:

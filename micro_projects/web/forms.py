@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime, timedelta
 from decimal import Decimal
-from functools import cache, lru_cache
+from functools import cache
 from typing import Any
 
 from babel import Locale
@@ -13,14 +13,12 @@ from babel.support import NullTranslations, Translations
 from flask import g
 from flask_babel import lazy_gettext as _l
 from flask_wtf import FlaskForm
-from markupsafe import Markup
 from werkzeug.datastructures import FileStorage
 from wtforms import Field, FieldList, FormField, PasswordField, StringField, TelField, TextAreaField
 from wtforms.fields.core import UnboundField
 from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
-from wtforms.widgets import Input, TextInput
-from wtforms.widgets import core as widgets
+from wtforms.widgets import TextInput
 
 from micro_projects.kernel import contacts, text
 from micro_projects.kernel.clock import YEARS as YEARS
@@ -30,7 +28,6 @@ from micro_projects.web import show
 from micro_projects.web.acting import now
 from micro_projects.web.language import LOCALES, catalogue, language
 from micro_projects.web.refusals import line
-from micro_projects.web.templating import as_text
 
 YEARS_AHEAD = {datetime: 1, date: 6}
 """An appointment or a term that lies further is a wrong year, for which everybody would wait."""
@@ -108,25 +105,6 @@ def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
 def said_wrong(form: Form) -> list[str]:
     """Its errors, each with its field's name, as `extra` lines: for a form whose fields a template writes itself."""
     return [f"{field.label.text}{_l('：')}{error}" for field, error in mistakes(form)]
-
-
-def attributes(**given: object) -> Markup:
-    """What WTForms' `html_params` says, sooner: the rules of a cycle are a hundred fields."""
-    said = [
-        _key(name) if value is True else _key(name) + '="' + str(as_text(value)).replace('"', "&quot;") + '"'
-        for name, value in sorted(given.items())
-        if value is not False
-    ]
-    return Markup(" ".join(said))  # nosec B704 - each name and value is escaped
-
-
-@lru_cache(maxsize=256)
-def _key(name: str) -> str:
-    return str(as_text(widgets.clean_key(name)))
-
-
-Input.html_params = staticmethod(attributes)
-widgets.html_params = attributes  # lists and long texts ask their module
 
 
 @cache

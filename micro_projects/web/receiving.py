@@ -1,37 +1,38 @@
-"""What comes in: no NUL, which nobody types and PostgreSQL takes for an error; no HEAD that is taken for a form."""
+"""Keep NUL characters out of requests: nobody types them, and PostgreSQL rejects them."""
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar
 
-from flask import Flask, Request, abort, request
-from werkzeug.datastructures import ImmutableMultiDict
+from flask import Flask, abort, current_app, request
+from werkzeug.datastructures import ImmutableMultiDict, MultiDict
 
-
-class _Values(ImmutableMultiDict[str, Any]):
-    """Of a query or a form, made of the pairs that were sent."""
-
-    def __init__(self, sent: Any = None) -> None:
-        if isinstance(sent, list):
-            sent = [(name, one.replace("\0", "") if isinstance(one, str) else one) for name, one in sent]
-        super().__init__(sent)
-
-
-class _Request(Request):
-    parameter_storage_class = _Values
+View = TypeVar("View", bound=Callable[..., Any])
 
 
 def init(app: Flask) -> None:
-    """In a value it is left out; an address with one is no page."""
-    app.request_class = _Request
+    """Install the filter; call this before registering anything else that reads the request."""
+    app.before_request(_remove_nul)
 
-    @app.before_request
-    def no_such_address() -> None:
-        if "\0" in request.path:
-            abort(404)
 
-    @app.before_request
-    def head_only_asks() -> None:
-        """A view with a form tells GET from the rest. The answer still leaves without its body."""
-        if request.method == "HEAD" and request.url_rule and "POST" in (request.url_rule.methods or ()):
-            request.method = "GET"
+def skip_form_parsing(view: View) -> View:
+    """Mark a view that reads `request.stream` itself, whatever content type the client claims."""
+    view.reads_raw_body = True  # type: ignore[attr-defined]
+    return view
+
+
+def _remove_nul() -> None:
+    """Strip NUL from the query, cookies and form; a path that contains one is not found."""
+    request.args = _strip_nul(request.args)
+    request.cookies = _strip_nul(request.cookies)
+    if "\0" in request.path:
+        abort(404)
+    view = current_app.view_functions.get(request.endpoint or "")
+    if view is not None and not getattr(view, "reads_raw_body", False):
+        request.form = _strip_nul(request.form)
+
+
+def _strip_nul(sent: MultiDict[str, str]) -> ImmutableMultiDict[str, str]:
+    pairs = sent.items(multi=True)
+    return ImmutableMultiDict([(name.replace("\0", ""), value.replace("\0", "")) for name, value in pairs])

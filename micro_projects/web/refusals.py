@@ -193,6 +193,7 @@ def init(app: Flask) -> None:
             raise error
         unavailable = is_unavailable(error)
         if unavailable and "_login_user" not in g:
+            # Flask-Login has no public way to skip its user loader, which would query the database again.
             g._login_user = current_app.login_manager.anonymous_user()  # type: ignore[attr-defined]
         return answer(_what_became(error, UNAVAILABLE if unavailable else BROKEN))
 

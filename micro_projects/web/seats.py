@@ -13,7 +13,6 @@ from contextvars import Context
 
 from flask import Response, request
 
-from micro_projects import precedence
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 SEATS = 2
@@ -77,7 +76,6 @@ class Seated:
         return self
 
     def __next__(self) -> bytes:
-        precedence.give_way()
         try:
             return self._own.run(next, self._pieces)
         except BaseException:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 import pytest
-from sqlalchemy import NullPool, create_engine, text
+from sqlalchemy import NullPool, text
 from sqlalchemy.exc import OperationalError
 
+from micro_projects.extensions import create_engine
 from micro_projects.turns import CLOCK, SIGNER, long_turn_if_free, turn, turn_if_free
 
 LOSE = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objid = :whose"

@@ -103,11 +103,11 @@ class TestOddSettings:
         first, *others = at_once(bank.app, [read] * 4)
         assert others == [first] * 3
 
-    def test_plans_are_kept_from_page_to_page_unless_a_pooler_is_in_between(
-        self, inside: Flask, client: Client, request: pytest.FixtureRequest
+    def test_statements_are_prepared_unless_a_pooler_is_in_between(
+        self, inside: Flask, request: pytest.FixtureRequest
     ) -> None:
-        for _ in range(4):
-            assert client.get("/c/FT-LH").status_code == 200
+        for _ in range(10):
+            db.session.scalar(select(Place.code).limit(1))
         kept = db.session.scalar(
             text("SELECT count(*) FROM pg_prepared_statements WHERE statement LIKE '%place%'")
         )

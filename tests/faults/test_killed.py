@@ -14,7 +14,7 @@ from random import Random
 import httpx
 import pytest
 from flask import Flask
-from sqlalchemy import NullPool, create_engine, func, select, text
+from sqlalchemy import NullPool, func, select, text
 
 from config import from_environment
 from micro_projects import doctor
@@ -24,7 +24,7 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.demo.visitor import Visitor
-from micro_projects.extensions import db
+from micro_projects.extensions import create_engine, db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 from flask import Flask
-from sqlalchemy import NullPool, create_engine, func, select, text
+from sqlalchemy import NullPool, func, select, text
 
 from config import Settings
 from micro_projects import doctor, migrating, sqlite, to_postgresql
@@ -22,7 +22,7 @@ from micro_projects.community.journal.models import JournalEntry
 from micro_projects.demo.filling import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.extensions import db
+from micro_projects.extensions import create_engine, db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.refusal import Refused

@@ -17,7 +17,7 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects import packages
-from micro_projects.extensions import MACHINES, TRIGGERS, Base, Trigger
+from micro_projects.extensions import MACHINES, TRIGGERS, Base, Trigger, create_engine
 from support.databases import Databases
 from support.lawful import DAYS, Row, checks, insert, like, row
 
@@ -92,7 +92,7 @@ OWN: dict[str, Tried] = {
 @pytest.fixture
 def bare(databases: Databases, database_kind: str) -> Iterator[sa.Connection]:
     """Tables with their constraints; no trigger and no foreign key is in force."""
-    engine = sa.create_engine(databases.fresh(database_kind), poolclass=sa.NullPool)
+    engine = create_engine(databases.fresh(database_kind), poolclass=sa.NullPool)
     with engine.connect() as connection:
         if database_kind == "sqlite":
             own: Any = connection.connection.dbapi_connection

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from functools import partial
 
 import pytest
 
@@ -151,5 +150,5 @@ class Bank(Works):
         assert not read.faults
         ready = statement_file.ready(self.account, data, read.statements)
         given = (self.as_("finance"), self.place, self.account, ready)
-        with act(first=partial(statement_actions.write_lines, *given)) as now:
+        with act() as now:
             return statement_actions.import_statement(*given, now)

@@ -6,6 +6,7 @@ import pytest
 import sqlalchemy as sa
 
 from micro_projects import migrating
+from micro_projects.extensions import create_engine
 from support.old_rows import AT, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -13,7 +14,7 @@ ERASED, MOVED, DEAD = PEOPLE = 1, 2, 3
 
 
 def test_the_erased_lose_door_and_login(databases, database_kind) -> None:
-    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrating.upgrade(engine, "0039")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")

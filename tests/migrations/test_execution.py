@@ -9,7 +9,7 @@ import pytest
 import sqlalchemy as sa
 
 from micro_projects import migrating
-from micro_projects.extensions import db
+from micro_projects.extensions import create_engine, db
 from support.old_rows import AT, OldRows, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -21,7 +21,7 @@ AUTHOR, FIRM, SUPERVISOR, OFFICER = range(1, 5)
 def database_url(databases: Any, database_kind: str) -> str:
     """An application that stands at 0004."""
     url: str = databases.bare(database_kind)
-    engine = sa.create_engine(url, poolclass=sa.NullPool)
+    engine = create_engine(url, poolclass=sa.NullPool)
     migrating.upgrade(engine, "0004")
     with old_rows(engine) as rows:
         _place(rows)

@@ -6,6 +6,7 @@ import pytest
 import sqlalchemy as sa
 
 from micro_projects import migrating
+from micro_projects.extensions import create_engine
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -15,7 +16,7 @@ PAID_FOR = (
 
 
 def test_a_mending_keeps_its_payment_and_its_guards(databases, database_kind) -> None:
-    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrating.upgrade(engine, "0035")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")

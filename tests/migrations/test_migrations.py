@@ -5,11 +5,11 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from sqlalchemy import NullPool, create_engine, inspect
+from sqlalchemy import NullPool, inspect
 
 from micro_projects import migrating
 from micro_projects.demo.filling import forget
-from micro_projects.extensions import TRIGGERS, Base
+from micro_projects.extensions import TRIGGERS, Base, create_engine
 from micro_projects.schema import is_newest
 
 pytestmark = pytest.mark.each_database

@@ -6,6 +6,7 @@ import pytest
 import sqlalchemy as sa
 
 from micro_projects import migrating
+from micro_projects.extensions import create_engine
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -19,7 +20,7 @@ def marked(engine: sa.Engine) -> list[int]:
 
 
 def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, database_kind) -> None:
-    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrating.upgrade(engine, "0037")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")

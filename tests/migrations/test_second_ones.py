@@ -6,6 +6,7 @@ import pytest
 import sqlalchemy as sa
 
 from micro_projects import migrating
+from micro_projects.extensions import create_engine
 from support.old_rows import AT, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -23,7 +24,7 @@ def all_of(engine: sa.Engine) -> tuple[object, ...]:
 
 
 def test_rows_stay_and_a_second_one_bars_the_way_back(databases, database_kind) -> None:
-    engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
+    engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrating.upgrade(engine, "0047")
     with old_rows(engine) as rows:
         for table, said in FIRST.items():

@@ -10,12 +10,10 @@ from dataclasses import astuple
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-import sqlalchemy as sa
-
 from micro_projects import app as made
 from micro_projects import packages
 from micro_projects.community.people.vault import Vault
-from micro_projects.extensions import db
+from micro_projects.extensions import create_engine, db
 from micro_projects.settings import Settings
 from support import engines
 
@@ -60,7 +58,7 @@ def moved(settings: Settings, clock: Clock) -> Flask:
     _undo(app, before)
     app.config["SQLALCHEMY_DATABASE_URI"] = settings.database_url
     app.extensions.update(settings=settings, clock=clock, vault=Vault.at(settings.keys))
-    engine = sa.create_engine(settings.database_url, **made._engine_options(settings.database_url))
+    engine = create_engine(settings.database_url, **made._engine_options(settings.database_url))
     engines.share_compiled(engine)
     with app.app_context():
         db.engines[None] = engine  # type: ignore[index]

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import sqlalchemy as sa
 
+from micro_projects.extensions import create_engine
 from support import year
 from support.databases import Databases
 from support.staging import continued, staged
@@ -41,7 +42,7 @@ def stamp(url: str) -> None:
 
     from micro_projects import migrating
 
-    engine = sa.create_engine(url, poolclass=sa.NullPool)
+    engine = create_engine(url, poolclass=sa.NullPool)
     with engine.connect() as connection:
         command.stamp(migrating.config(connection), "head")
         connection.commit()

@@ -15,8 +15,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 from psycopg import sql
-from sqlalchemy import NullPool, create_engine
+from sqlalchemy import NullPool
 
+from micro_projects.extensions import create_engine
 from support import postgres, rundir, warm
 
 KINDS = ("sqlite", "postgres")

@@ -19,4 +19,4 @@ def share_compiled(engine: Engine) -> None:
         engine.dispose()
     first = _FIRST.setdefault(engine.dialect.name, engine)
     engine.dialect = first.dialect
-    engine.update_execution_options(compiled_cache=first.get_execution_options()["compiled_cache"])
+    engine.update_execution_options(compiled_cache=first._compiled_cache)

@@ -31,7 +31,6 @@ from sqlalchemy.engine import Engine
 from sqlalchemy.orm import make_transient_to_detached
 from sqlalchemy.orm.attributes import set_committed_value
 
-from micro_projects import extensions
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import Base, db
@@ -290,19 +289,13 @@ subprocess.Popen.__init__ = _popen  # type: ignore[method-assign]
 os.register_at_fork(before=_starting)  # an audit hook would be asked a million times
 
 
+@event.listens_for(Engine, "do_connect")  # listeners on the class run before an engine's own
 def _connecting(*_: Any) -> None:
     if Stand.current is not None:
         Stand.current.arrive()
 
 
-event.remove(
-    Engine, "do_connect", extensions._connect
-)  # whoever gives a connection ends the asking: we come first
-event.listen(Engine, "do_connect", _connecting)
-event.listen(Engine, "do_connect", extensions._connect)
-
-
 @event.listens_for(Engine, "do_connect")
 def _warm(dialect: Any, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
-    slot = warm.of(given[0])
+    slot = warm.of(given[0]) if dialect.name == "sqlite" else None
     return slot.connect(**named) if slot and not slot.shared else None

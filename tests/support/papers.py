@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import partial
 
 from sqlalchemy import select
 
@@ -53,7 +52,7 @@ def print_sheets(story: Story, sheets: int) -> list[str]:
 def hand_out(story: Story, first: int, last: int, to: str = "worker1", purpose: str = "counter") -> None:
     """A stack to somebody."""
     stack = (story.actor("worker1"), story.round, first, last, purpose, story.actor(to).id)
-    with act(first=partial(paper_actions.write_issue, *stack)) as now:
+    with act() as now:
         paper_actions.hand_out(*stack, now)
 
 

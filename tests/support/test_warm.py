@@ -5,7 +5,8 @@ import subprocess
 import sys
 
 import pytest
-from sqlalchemy import create_engine
+
+from micro_projects.extensions import create_engine
 
 NAMES = "SELECT public_name FROM person"
 

@@ -15,8 +15,9 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from sqlalchemy import NullPool, create_engine
+from sqlalchemy import NullPool
 
+from micro_projects.extensions import create_engine
 from support.databases import Databases
 from support.staging import staged
 

@@ -16,6 +16,7 @@ from typing import Any
 
 import sqlalchemy as sa
 
+from micro_projects.extensions import create_engine
 from support.databases import Databases
 from support.staging import continued
 
@@ -57,7 +58,7 @@ def copy(played: str, empty: str) -> None:
     """Every row of one database into another with the same tables; its triggers sleep meanwhile."""
     from micro_projects.extensions import db
 
-    source, target = sa.create_engine(played), sa.create_engine(empty)
+    source, target = create_engine(played), create_engine(empty)
     with source.connect() as rows, target.begin() as into:
         into.execute(sa.text("SET session_replication_role = replica"))
         for table in db.metadata.sorted_tables:

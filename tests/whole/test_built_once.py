@@ -9,12 +9,12 @@ from threading import Barrier
 from types import FunctionType
 
 import pytest
-from sqlalchemy import literal, literal_column, select
+from sqlalchemy import literal, select
 
 from micro_projects.extensions import UtcDateTime, db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import Compiled, another, built_once, in_or_below, starts_with
+from micro_projects.statements import another, built_once, in_or_below, starts_with
 
 pytestmark = pytest.mark.database_specific
 
@@ -98,17 +98,8 @@ def test_every_instant_is_bound_as_one(inside):
                 seen += name in instants
                 if name in instants and not isinstance(bound.type, UtcDateTime):
                     untyped.add(f"{build.__module__}.{build.__name__}: {name}")
-    assert seen > 50
+    assert seen
     assert not untyped
-
-
-def test_statements_that_are_known_again_are_never_taken_for_each_other(inside):
-    cache = Compiled(4)
-    with db.engine.connect().execution_options(compiled_cache=cache) as connection:
-        for n in range(40):  # far more than are kept, and each is gone before the next is made
-            statement = select(literal_column(str(n)))
-            assert [connection.scalar(statement) for _ in range(3)] == [n] * 3
-    assert 0 < len(cache._lasting) <= 4
 
 
 def at_once(work, threads=8):

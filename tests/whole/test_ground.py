@@ -3,8 +3,9 @@
 import socket
 
 import pytest
-from sqlalchemy import create_engine, text
+from sqlalchemy import text
 
+from micro_projects.extensions import create_engine
 from support.databases import Databases
 from support.pages import faults
 

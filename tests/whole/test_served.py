@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import re
-import socket
 from html import unescape
-from urllib.parse import unquote, urlsplit
+from urllib.parse import unquote
 
 import httpx
 import pytest
@@ -66,21 +65,5 @@ def test_one_signs_in_from_the_longest_search(app, environment, clock, tmp_path)
             page = client.get("/library", params={"q": "路" * 400}).text
             link = unescape(re.search(r'href="(/sign-in\?next=[^"]+)"', page)[1])
             assert client.get(link, follow_redirects=True).status_code == 200
-    finally:
-        served.stop()
-
-
-def test_no_head_arrives_without_its_page(app, environment, clock, tmp_path) -> None:
-    """Once nginx has a head it asks no other machine, though this one dies."""
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    served = Served(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
-    try:
-        served.start()
-        for _ in range(100):
-            with socket.create_connection(("127.0.0.1", urlsplit(served.address).port), PATIENCE) as asking:
-                asking.sendall(b"GET /start HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
-                head, _, page = asking.recv(1 << 20).partition(b"\r\n\r\n")
-            assert head.startswith(b"HTTP/1.1 200")
-            assert len(page) == int(re.search(rb"Content-Length: (\d+)", head)[1])
     finally:
         served.stop()

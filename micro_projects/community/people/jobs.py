@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
-from functools import partial
 
 from sqlalchemy import select, true
 
-from micro_projects import early
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
 from micro_projects.community.people.models import PersonKey, RollEntry
 from micro_projects.community.people.own_data import actions as data_actions
@@ -44,14 +42,7 @@ def read_ahead(due: Due) -> clues.Prepared:
 def keep_clues(due: Due, now: datetime, ready: clues.Prepared) -> None:
     """Write them, unless somebody was mended meanwhile: then at the next tick."""
     seen.require_same(ready.seen)
-    if not early.written(write_clues, ready):
-        clues.put(ready)
-
-
-def write_clues(ready: clues.Prepared, _now: datetime) -> bool:
-    """The same before the act's turn."""
     clues.put(ready)
-    return True
 
 
 _UNDECIDED = PersonRequest.decided_at.is_(None)
@@ -96,14 +87,7 @@ def forget(due: Due, now: datetime) -> None:
 _RESIDENTS = any_of(data_queries.select_forgotten(NOW - data_rules.KEPT, TODAY - data_rules.KEPT))
 _STAFF = any_of(data_queries.select_forgotten_staff(TODAY - data_rules.KEPT))
 JOBS = (
-    Job(
-        "roll.clues",
-        without_clues,
-        keep_clues,
-        ahead=read_ahead,
-        among=_WITHOUT,
-        first=lambda due, ready: partial(write_clues, ready),
-    ),
+    Job("roll.clues", without_clues, keep_clues, ahead=read_ahead, among=_WITHOUT),
     Job("people.requests", old_requests, lapse_request, among=_UNDECIDED),
     Job(
         "people.forget",

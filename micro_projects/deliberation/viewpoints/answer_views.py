@@ -168,7 +168,7 @@ def _counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
         state=standing(c, now()),
         statements=queries.statements(c.id),
         ticked=_ticked() if request.method == "POST" else {},
-        kept=request.method == "GET" and "kept" in request.args,
+        kept=request.method != "POST" and "kept" in request.args,
         form=form,
         extra=list(extra),
     )

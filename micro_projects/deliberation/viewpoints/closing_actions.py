@@ -10,7 +10,6 @@ from random import SystemRandom
 
 from sqlalchemy import delete, insert, select, update
 
-from micro_projects import early
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.deliberation.viewpoints import queries, rules
@@ -132,14 +131,6 @@ def cut_some(conversation_id: int) -> bool:
 
     Whether anybody was left.
     """
-    done = early.written(write_cut, conversation_id)
-    return write_cut(conversation_id) if done is None else done
-
-
-def write_cut(conversation_id: int, _now: datetime | None = None) -> bool:
-    """All of `cut_some`, also before its act's turn: no other act writes a closed conversation's answers."""
-    one_at_a_time = select(Conversation.id).where(Conversation.id == conversation_id)
-    db.session.execute(one_at_a_time.with_for_update(key_share=True))
     linked = _linked(conversation_id)
     if not linked:
         return False

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime
-from functools import partial
 
 from micro_projects.community.journal.queries import moved_lately
 from micro_projects.deliberation.viewpoints import closing_actions, queries, rules
@@ -95,7 +94,6 @@ JOBS = (
         being_cut,
         disclose,
         piece=lambda due, now: closing_actions.cut_some(int(due.key)),
-        piece_first=lambda due: partial(closing_actions.write_cut, int(due.key)),
         ahead=lambda due: closing_actions.commitment(int(due.key)),
         among=Conversation.state == "closed",
         turns_on=moved_lately(Conversation),

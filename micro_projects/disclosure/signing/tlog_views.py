@@ -21,6 +21,7 @@ from micro_projects.kernel.tlog import merkle, note, tiles
 from micro_projects.web.access import allow
 from micro_projects.web.acting import act, real_now
 from micro_projects.web.numbers import whole
+from micro_projects.web.receiving import skip_form_parsing
 
 FOR_EVER = "public, max-age=31536000, immutable"
 FRESH = "public, no-cache"
@@ -41,6 +42,7 @@ def checkpoint(log: str) -> Any:
 
 @bp.post("/log/<log>/cosignatures")
 @allow("log.cosign")
+@skip_form_parsing
 def cosign(log: str) -> Any:
     """Where a named witness, or anybody for it, leaves its lines for the newest signed head or that of `size`."""
     sent = request.stream.read(MOST_SENT + 1)

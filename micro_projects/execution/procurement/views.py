@@ -177,7 +177,7 @@ def quote(code: str) -> Any:
         title = _("更换密封报价") if own else _("提交密封报价")
         return render_template("execution/procurement/quote.html", **known, title=title, own=own, extra=extra)
 
-    if request.method == "GET" or BACK in request.form:
+    if request.method != "POST" or BACK in request.form:
         return page()
     if not form.validate():
         return page(), 422

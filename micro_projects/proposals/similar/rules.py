@@ -8,7 +8,6 @@ from math import sqrt
 from typing import NamedTuple
 from unicodedata import normalize
 
-from micro_projects.kernel import workshop
 from micro_projects.kernel.text import CJK
 
 PROBLEM = 160
@@ -55,7 +54,6 @@ def _singular(word: str) -> str:
     return word[:-1] if len(word) > 3 and word.endswith("s") and not word.endswith("ss") else word
 
 
-@workshop.done_there
 def weights(title: str, problem: str) -> dict[str, float]:
     """Each word of a proposal with what it counts: one of the title twice as much."""
     found = dict.fromkeys(terms(title), OF_TITLE)
@@ -94,7 +92,6 @@ def most_alike(
     return [key for score, key in ranked(mine, list(others), frozenset(common)) if score >= LEAST][:most]
 
 
-@workshop.done_there
 def ranked(
     mine: Mapping[str, float], others: Sequence[Text], common: frozenset[str] = frozenset()
 ) -> list[tuple[float, int]]:

@@ -171,7 +171,7 @@ def _enter(code: str, form: Written, refused: Refused | None = None) -> str:
         made=made,
         form=form,
         extra=lines(refused),
-        entered=request.method == "GET" and "entered" in request.args,
+        entered=request.method != "POST" and "entered" in request.args,
         counts=queries.heard(made.id),
         open=made.closed_at is None and now() < made.closes_at,
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects import bulk, early
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.extensions import db
@@ -44,13 +44,12 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     require(lines, paper_rules.NOTHING_ENTERED)
     going_on = paper_entry_queries.open_pass(round_.id, by.id)
     require(going_on is None, paper_rules.FINISH_FIRST)
-    sitting = early.written(write_file, by, round_, lines)
-    there = paper_entry_queries.sheets(round_.id, by.id, but=sitting)
+    there = paper_entry_queries.sheets(round_.id, by.id)
     for serial, _marks in lines:
         if against := there.against(serial):
             raise Refused(against, serial=paper_numbers.serial(serial))
         there.mine.add(serial)
-    sitting = sitting or write_file(by, round_, lines, now)
+    sitting = write_file(by, round_, lines, now)
     journal.write(by, "paper.enter_file", round_.ref, now, ballots=len(lines))
     return sitting
 

@@ -115,12 +115,10 @@ class Sheets(NamedTuple):
         return paper_rules.ENTERED_BY_TWO if digits in self.twice else None
 
 
-def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> Sheets:
-    """For a whole table of ballots, as they stand `but` for one sitting: one statement, each list as one text."""
+def sheets(round_id: int, person_id: int) -> Sheets:
+    """For a whole table of ballots: one statement, each list as one text."""
     counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
     read = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
-    if but is not None:
-        read = read.where(PaperEntry.pass_id != but.id)
     lists = (
         counted.subquery(),
         counted.where(PaperSerial.cancelled).subquery(),

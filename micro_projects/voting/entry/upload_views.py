@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import partial
 from typing import Any
 
 from flask import Response, redirect, request, url_for
@@ -82,7 +81,7 @@ def paper_upload_confirm(code: str) -> Any:
     round_, form = round_for(code, "paper.enter"), ConfirmForm()
     token = form.token.data or ""
     good = paper_upload.taken(pending_files.take(token, _purpose(round_)))
-    with act(first=partial(paper_entry_actions.write_file, me(), round_, good)) as at:
+    with act() as at:
         paper_entry_actions.enter_file(me(), round_, good, at)
     pending_files.drop(token)
     return redirect(url_for("voting.paper_differences", code=code), 303)

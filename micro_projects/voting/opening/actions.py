@@ -12,7 +12,7 @@ from typing import Any
 
 from sqlalchemy import delete, select
 
-from micro_projects import bulk, early
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
@@ -100,18 +100,11 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
     found = rows if isinstance(rows, Opened) else ready(round_, rows)
     require(round_.ballots is None and found.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
-    if early.written(write_records, round_.id, found) is None:
-        write_records(round_.id, found, now)
+    _put(round_.id, found.records)
     round_.invalid, round_.ballots = found.invalid, len(found.records)
     journal.write(by, "round.unseal", round_.ref, now, ballots=len(found.records))
     if found.sealed <= AT_ONCE:
         finish_opening(by, round_, now)
-
-
-def write_records(round_id: int, found: Opened, _now: datetime) -> int:
-    """The rows of `unseal`, which no time is kept of; how many."""
-    _put(round_id, found.records)
-    return len(found.records)
 
 
 def drop_some(round_: Round) -> bool:

@@ -7,7 +7,6 @@ from typing import Any, cast
 
 from sqlalchemy import ColumnElement, CursorResult, func, select, update
 
-from micro_projects import early
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
@@ -37,8 +36,7 @@ def hand_out(
     require(first <= last, paper_rules.BACKWARDS)
     require(purpose in paper_rules.PURPOSES, paper_rules.NOT_A_HOLDER)
     require(to_id in paper_sheet_queries.workers(round_, now), paper_rules.NOT_A_HOLDER)
-    given = (by, round_, first, last, purpose, to_id)
-    issue = early.written(write_issue, *given) or write_issue(*given, now)
+    issue = write_issue(by, round_, first, last, purpose, to_id, now)
     journal.write(by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose)
     return issue
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime
-from functools import partial
 from typing import Any
 
 from flask import redirect, request, url_for
@@ -168,7 +167,7 @@ def paper_out(code: str) -> Any:
         lambda at: paper_actions.hand_out(me(), round_, *stack(), at),
         lambda refused: _stacks(round_, {"stack": form}, refused),
         url_for("voting.paper_stacks", code=code, done="out"),
-        within=lambda: act(first=partial(paper_actions.write_issue, me(), round_, *stack())),
+        within=act,
     )
 
 

@@ -39,7 +39,6 @@ from micro_projects.kernel.due import Due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.acting import act
-from support.meanwhile import meanwhile, rows_in_an_act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -334,17 +333,6 @@ def test_many_answers_are_cut_by_many_acts_and_disclosed_after_the_last(talk: Ta
     assert sorted(db.session.execute(sa.select(StanceKept.statement_id, StanceKept.value)).all()) == before
     facts = json.loads(_part(db.session.scalars(closed).one(), "facts"))
     assert (facts["sizes"], facts["answers_hash"]) == ([14, 12], closing_actions.commitment(talk.row.id))
-    assert not [found for check in checks.CHECKS for found in check()]
-
-
-@pytest.mark.postgres
-def test_others_act_while_answers_are_cut(talk: Talk, monkeypatch) -> None:
-    monkeypatch.setattr(closing_actions, "AT_ONCE", 40)
-    talk.two_camps(26)
-    talk.pass_time(seconds=5)
-    with meanwhile(rows_in_an_act("stance")) as other:
-        talk.pass_time(days=11)
-    assert (other[0].result(), count(Stance), count(StanceKept)) == (208, 0, 208)
     assert not [found for check in checks.CHECKS for found in check()]
 
 

@@ -6,14 +6,12 @@ too, and to a test for what the clues leave open.
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import cache
 from unicodedata import normalize
 
-from micro_projects.kernel import workshop
 from micro_projects.kernel.contacts import RESIDENT_ID
 
 _NUMBERS = re.compile(r"[0-9]+")
@@ -76,7 +74,6 @@ def clues(known: Known) -> set[str]:
     return found | set(_of_household(known.household))
 
 
-@workshop.done_there
 def initials(name: str) -> set[str]:
     """The first letters of a Chinese name as it is read: ``杨军`` gives ``YJ``; a surname (单, 曾) may have several."""
     if not 1 < len(name) <= 6 or not all(_HAN.match(c) for c in name):
@@ -87,7 +84,6 @@ def initials(name: str) -> set[str]:
 
 @cache
 def _first_letters(character: str) -> tuple[str, ...]:
-    os.environ.setdefault("PYPINYIN_NO_PHRASES", "true")  # single characters only: a tenth of the memory
     from pypinyin import Style, pinyin  # read when somebody is put on a roll, not when the program starts
 
     readings = pinyin(character, style=Style.NORMAL, heteronym=True, errors="ignore")

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from typing import Any, cast
 
-from sqlalchemy import ColumnElement, Table, bindparam, delete, exists, update
+from sqlalchemy import Table, bindparam, delete, update
 
-from micro_projects import bulk, early
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.activation import ending
@@ -26,7 +26,6 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.calls import calls
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.statements import another
 from micro_projects.web.access import permit
 from micro_projects.web.sentence import say
 
@@ -56,7 +55,7 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
     _take_off(by, gone, NOT_IN_FILE, now)
     _take_off(by, leaving, MOVED_AWAY, now)
     if ready.ahead:
-        _come_in_force(place.id, ready.ahead, ready.newcomers, now)
+        _come_in_force(place.id, ready.ahead, now)
     else:
         clues.forget([*gone, *leaving])
         mend(by, place.id, ready.mended, now)
@@ -76,33 +75,12 @@ def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> 
         _journal(by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now)
 
 
-def _come_in_force(place_id: int, ahead: Ahead, newcomers: Sequence[Newcomer], now: datetime) -> None:
-    """Everybody written ahead, at once; who has left another roll in this act could not come before."""
-    if early.written(let_in, place_id, ahead) is None:
-        _let_in(place_id, ahead, now)
-        return
-    for persons in _some([one.person_id for one in newcomers if one.leaves and one.person_id]):
-        _let_in(place_id, ahead, now, RollEntry.person_id.in_(persons))
-
-
-def let_in(place_id: int, ahead: Ahead, now: datetime) -> bool:
-    """The many rows of `renew`: those written ahead who stand on no other roll."""
-    other = another(RollEntry, "in force")
-    _let_in(
-        place_id,
-        ahead,
-        now,
-        ~exists().where(other.person_id == RollEntry.person_id, other.removed_at.is_(None)),
-    )
-    return True
-
-
-def _let_in(place_id: int, ahead: Ahead, now: datetime, *only: ColumnElement[bool]) -> None:
+def _come_in_force(place_id: int, ahead: Ahead, now: datetime) -> None:
+    """Activate all the staged entries at once."""
     waiting = update(RollEntry).where(
         RollEntry.place_id == place_id,
         RollEntry.id >= ahead.first_entry,
         RollEntry.removed_reason == ahead.mark,
-        *only,
     )
     db.session.execute(
         waiting.values(added_at=now, removed_at=None, removed_reason=None),

@@ -7,9 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from functools import partial
 
-from micro_projects.community.people.roll import comparing, renewal_actions, sealing
+from micro_projects.community.people.roll import comparing, sealing
 from micro_projects.community.people.roll.chain import Chain, is_large
 from micro_projects.community.people.roll.comparing import Renewal
 from micro_projects.community.people.roll.rules import ROLL_BROKEN_OFF, ROLL_MOVED, WRONG_ROLL, RollLine
@@ -76,8 +75,7 @@ def _tried(
                 ready = chain.write_ahead(found, leave=leave, arrivals=comes)
             else:
                 ready = sealing.ready(found, leave=leave, arrivals=comes)
-            first = partial(renewal_actions.let_in, place.id, ready.ahead) if ready.ahead else None
-            with act(first=first) as now:
+            with act() as now:
                 write(by, ready, now)
                 if ready.ahead:
                     chain.switched()

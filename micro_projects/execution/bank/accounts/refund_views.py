@@ -63,7 +63,7 @@ def check_refund_account(code: str, number: int) -> Any:
     live = account_queries.counting(pledge.name, pledge=pledge.id)
     said = {"pledge": pledge, "live": live, "sources": url_for("funds.sources", code=code)}
     waiting = live.get("entered")
-    if waiting is None and request.method == "GET":
+    if waiting is None and request.method != "POST":
         said["refused"] = account_queries.refused(pledge=pledge.id)
         return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **said)
     account, form = found(waiting, refusals.NOT_WAITING), HeardBack()

@@ -58,7 +58,7 @@ def check_account(credit_code: str) -> Any:
     firm = queries.served(credit_code, me())
     live = queries.live_accounts(contractor=firm.firm.id)
     waiting = live.get("entered")
-    if waiting is None and request.method == "GET":
+    if waiting is None and request.method != "POST":
         return render_template(
             "execution/bank/accounts/check_account.html",
             firm=firm.firm,

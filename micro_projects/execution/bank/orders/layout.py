@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from micro_projects.execution.bank.orders.files import Order, Transfer
-from micro_projects.kernel import workshop
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.tables import read_workbook
 from micro_projects.tables.columns import plain
@@ -65,7 +64,6 @@ class Form:
     places: Mapping[int, str]
     """Column, counted from 0 → what goes there."""
 
-    @workshop.done_there
     def filled(self, order: Order) -> bytes:
         """The same workbook with a row for each payment; every cell a text, so that no number loses its digits."""
         import openpyxl

@@ -168,7 +168,7 @@ def take_file(place: str, number: int) -> Any:
 def send_order(place: str, number: int) -> Any:
     """The bank has it: first what follows from saying so, then it is said."""
     here = mine(place, "bank.send_order")
-    if request.method == "GET":
+    if request.method != "POST":
         one = queries.order(here.id, number)
         require(one.state == "made", WRONG_STATE)
         lines = queries.in_order(one.id)

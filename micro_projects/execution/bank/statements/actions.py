@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import update
 
-from micro_projects import bulk, early
+from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
@@ -46,8 +46,7 @@ def import_statement(
 ) -> BankStatement:
     """Keep the statements of one file and match their lines; the last of them."""
     permit(by, "bank.import_statement", place.id, place.path)
-    given = (by, place, account, ready)
-    kept = early.written(write_lines, *given) or write_lines(*given, now)
+    kept = write_lines(by, place, account, ready, now)
     for one in kept:
         came_back, of = _came_back(place, [*one.sent_back.values()], now), (one.id, account.id)
         rows = [_row(key, line, of, came_back.get(line["mark"])) for key, line in one.sent_back.items()]
@@ -64,10 +63,7 @@ def import_statement(
 def write_lines(
     by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
 ) -> list[_Written]:
-    """The rows of `import_statement`, but for lines that the bank sent back; a file may have a statement for each day.
-
-    The number is taken before anything else is read: a statement that comes in between has taken it too.
-    """
+    """Insert a file's statements (possibly one a day) and their lines, except returned payments."""
     first = queries.next_number(BankStatement, place.id)
     known = known_queries.statements(account.id, [one.digest for one in ready])
     days = [line["booked_on"] for one in ready for line in one.lines]

@@ -33,13 +33,13 @@ def explain_lines(place: str) -> Any:
     """Choose lines that are alike, and say what they are; `look` only shows them."""
     here, find, form = mine(place, "bank.settle"), FindLike(), ExplainTogether()
     there = explain_queries.foreign(here)
-    if request.method == "GET":
+    if request.method != "POST":
         _begin_like(find, there, request.args.get("like", ""))
     who, words = find.who.data or "", find.words.data or ""
     found = [one for one in there if rules.is_like(who, words, one.words.name, one.words.text)]
     form.lines.choices = [SelectChoice(one.key, _said(one)) for one in found[: rules.MOST_TOGETHER]]
     only = explain_queries.among(found, there)
-    looks = request.method == "GET" or "look" in request.form
+    looks = request.method != "POST" or "look" in request.form
     if looks and (who or words):
         form.lines.data = [one.key for one in found[: rules.MOST_TOGETHER]]
 

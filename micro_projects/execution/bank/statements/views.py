@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from functools import partial
 from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
@@ -61,7 +60,7 @@ def new_statement(place: str) -> Any:
         )
         for one in accounts
     ]
-    if request.method == "GET":
+    if request.method != "POST":
         return _upload_page(here, account, form)
     if "token" not in request.form and not form.validate():
         return _upload_page(here, account, form), 422
@@ -78,7 +77,7 @@ def new_statement(place: str) -> Any:
             statement_file.is_own(account, read.statements)
             return _look(here, account, form, read, token, asked(STATEMENT, read, said))
         ready = statement_file.ready(account, data, read.statements)
-        with act(first=partial(statement_actions.write_lines, me(), here, account, ready)) as at:
+        with act() as at:
             number = statement_actions.import_statement(me(), here, account, ready, at).number
     except Refused as refused:
         form.file.errors = lines(refused)
