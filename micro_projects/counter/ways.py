@@ -185,7 +185,7 @@ def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
         yield Way(_("登记交票"), url, title, {"who": entry}, round_.closes_at)
     for number in booths:
         url = url_for("voting.check_in", code=code, number=number)
-        yield Way(_("签到，给现场码"), url, title, {"entry": entry}, round_.closes_at)
+        yield Way(_("签到并发放现场码"), url, title, {"entry": entry}, round_.closes_at)
     if "letter_code" in allowed:
         url = url_for("voting.print_one", code=code)
         yield Way(_("印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True)

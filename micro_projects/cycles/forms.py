@@ -144,7 +144,7 @@ class PlanCycle(Form):
     executing_from = _Day(_l("实施最早开始"), [_NEEDED])
     preview = SubmitField(_l("预览将要公布的内容"))
     confirm = SubmitField(_l("确认，提交议事会表决"))
-    back = SubmitField(_l("回去修改"))
+    back = SubmitField(_l("返回修改"))
 
     def take(self, faults: Sequence[Fault]) -> bool:
         """Show what is wrong with the pack beside its fields; whether anything is."""

@@ -120,7 +120,7 @@ def test_back_shows_nothing_of_the_last_voter(page: Page, story: Story) -> None:
 
     start, code = tablet(story)
     choose(page, start, code)
-    page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("button", name="确认投票").click()
     page.locator(".receipt-code").wait_for()
     assert page.locator("nav").count() == 0
     page.get_by_role("link", name="完成").click()
@@ -143,7 +143,7 @@ def test_without_scripts_the_tablet_works_and_goes_back_by_itself(
     choose(page, start, code)
     refresh = page.locator("meta[http-equiv=refresh]").get_attribute("content")
     assert refresh == f"120;url={start}"
-    page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("button", name="确认投票").click()
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     assert channels(story) == {"booth": 1}
     context.close()
@@ -165,7 +165,7 @@ def test_the_square_code_fills_itself_in_and_leaves_no_trace(page: Page, story: 
     page.get_by_role("button", name="下一步：核对").click()
     page.get_by_role("heading", name="还没有提交，请核对", level=1).wait_for()
     page.wait_for_load_state()  # its scripts have run: a test may turn the page's clock now
-    page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("button", name="确认投票").click()
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     assert channels(story) == {"letter_code": 1}
     assert not [line for line in asked if base32.grouped(code, 3) in line or code in line]

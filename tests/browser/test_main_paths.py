@@ -120,14 +120,14 @@ def test_a_resident_votes_looks_again_and_changes_their_mind(person: Person, scr
         page.get_by_label(title).check()
     page.get_by_role("button", name="下一步：核对").click()
     assert page.get_by_role("heading", level=1).inner_text() == "还没有提交，请核对"
-    page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("button", name="确认投票").click()
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
 
     page.get_by_role("link", name="重新投票").click()
     assert "您已经投过票" in page.inner_text("main")
     page.get_by_label("为独居老人装一键呼叫器").check()
     page.get_by_role("button", name="下一步：核对").click()
-    page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("button", name="确认投票").click()
     page.wait_for_url("**/ballot")
     page.goto("/")
     assert "您的选票已经收到" in page.inner_text("main")

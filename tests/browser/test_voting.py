@@ -53,12 +53,12 @@ def item(page: Page, title: str):  # type: ignore[no-untyped-def]
 
 def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], Story]) -> None:
     ballot("ranked")
-    item(page, "雨棚").get_by_role("button", name="排进去").click()
-    add = item(page, "健身角").get_by_role("button", name="排进去")
+    item(page, "雨棚").get_by_role("button", name="加入排序").click()
+    add = item(page, "健身角").get_by_role("button", name="加入排序")
     add.focus()
     page.keyboard.press("Enter")
     assert page.locator("[data-order]").inner_text() == "1 雨棚；2 健身角"
-    item(page, "健身角").get_by_role("button", name="往前一位").press("Space")
+    item(page, "健身角").get_by_role("button", name="上移一位").press("Space")
     assert page.locator("[data-order]").inner_text() == "1 健身角；2 雨棚"
     item(page, "花园座椅").locator("input").fill("2")
     assert page.locator("[data-say]").inner_text() == "有两项排在同一位，请改一项"
@@ -67,7 +67,7 @@ def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], 
     page.get_by_role("button", name="下一步：核对").click()
     chosen = page.locator("ol.cast-list li strong").all_inner_texts()
     assert chosen == ["健身角", "雨棚"]
-    page.get_by_role("button", name="回去修改").click()
+    page.get_by_role("button", name="返回修改").click()
     assert item(page, "健身角").locator("input").input_value() == "1"
 
 
@@ -82,8 +82,8 @@ def test_points_add_up_and_the_filter_keeps_what_is_given(page: Page, ballot: Ca
     assert page.locator("[data-say]").inner_text() == "给了 7 分，多了 1 分，请减去"
     item(page, "夜间照明").get_by_role("button", name="减 1 分").click()
     assert page.locator("[data-say]").inner_text() == "给了 6 分，还剩 0 分"
-    page.get_by_text("项目太多？只看一部分").click()
-    page.get_by_label("名称或地点里的词").fill("扶手")
+    page.get_by_text("项目太多？筛选一下").click()
+    page.get_by_label("搜索名称或地点").fill("扶手")
     shown = page.locator("li.choice:visible label").all_inner_texts()
     assert {text.splitlines()[0] for text in shown} == {"电梯扶手", "夜间照明", "雨棚"}
     assert axe.wrong(page) == [], "points, filtered"
@@ -98,7 +98,7 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
     page.get_by_label("长者饭堂").check()
     assert "合计 ¥20,000.00，还剩 ¥" in page.inner_text("[data-chosen]")
     page.get_by_role("button", name="下一步：核对").click()
-    page.get_by_role("button", name="投出选票").dblclick()
+    page.get_by_role("button", name="确认投票").dblclick()
     page.wait_for_url("**/ballot")
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     receipt = page.locator(".receipt-code").inner_text()
@@ -120,7 +120,7 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
     with story.app.app_context():
         story.clock.move_to(story.round.closes_at)
         assert queries.turnout(story.round.id) == {"web": 1}
-    other.get_by_role("button", name="投出选票").click()
+    other.get_by_role("button", name="确认投票").click()
     other.get_by_text("投票已经截止，这张选票没有计入").wait_for()
 
 
@@ -143,7 +143,7 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     assert axe.wrong(page) == [], "one at a time"
     page.get_by_role("button", name="下一步：核对").click()
     assert sorted(page.locator(".cast-list li strong").all_inner_texts()) == ["健身角", "雨棚"]
-    page.get_by_role("button", name="投出选票").click()
+    page.get_by_role("button", name="确认投票").click()
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     page.get_by_role("link", name="首页").click()
     assert "您的选票已经收到" in page.locator(".easy-acts").inner_text()

@@ -25,6 +25,6 @@ def test_five_presses_from_the_home_page_are_a_vote(page: Page) -> None:
     press(page.get_by_role("button", name="投一票"))
     press(page.get_by_role("checkbox"))
     press(page.get_by_role("button", name="下一步：核对"))
-    press(page.get_by_role("button", name="投出选票"))
+    press(page.get_by_role("button", name="确认投票"))
     expect(page.get_by_role("heading", level=1)).to_have_text("您的选票已记录", timeout=60_000)
     assert presses <= 5

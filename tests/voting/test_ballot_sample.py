@@ -236,7 +236,7 @@ def test_an_auditor_who_works_in_the_community_has_no_hand_in_its_sample(
     at = f"/rounds/{closed.round.code}/samples"
     sign_in("worker1")
     page = client.get(at).text
-    assert ("不能审计它" in page, "再抽一次" in page, "看抽到了谁" in page) == (True, False, False)
+    assert ("不能审计它" in page, "再抽一次" in page, "查看抽查名单" in page) == (True, False, False)
     assert client.get(f"{at}/1").status_code == 403
     for tail in ("", "/1/1/yes", "/1/report"):
         assert client.post(at + tail, data={"size": "2"}).status_code == 403

@@ -138,7 +138,7 @@ def test_the_moderators_page(four: Story, client: Client, sign_in: Callable[[str
         assert client.get(GROUPS).status_code == 403
         assert client.post(GROUPS, data={"proposals": [a, b], "reason": "x"}).status_code == 403
     sign_in("moderator")
-    assert "哪些提案最多只能办一个" in client.get(GROUPS).get_data(as_text=True)
+    assert "哪些提案互斥" in client.get(GROUPS).get_data(as_text=True)
     one = client.post(GROUPS, data={"proposals": [a], "reason": "同一个花园"})
     assert one.status_code == 422
     assert "至少要有两个提案" in one.get_data(as_text=True)

@@ -164,7 +164,7 @@ def test_letters_ballots_and_booths_follow_the_closing_that_late_keepers_put_off
     with act() as now:
         booth_actions.open_shift(kept.actor("worker1"), kept.round, "南门", now, closes, now)
     for page in (client.get(here).text, client.get(f"{here}/booths").text):
-        assert ("还没有开<" in page, "正在开放" in page) == (True, False)
+        assert ("尚未开放<" in page, "正在开放" in page) == (True, False)
     for seat in LOGINS:
         confirm(kept, seat, take(kept, seat))
     kept.to(kept.clock.now())

@@ -226,7 +226,7 @@ def test_a_stack_comes_back_before_the_opening(frozen: Story, client, sign_in) -
     papers.print_sheets(frozen, 3)
     papers.hand_out(frozen, 1, 3, to="worker2")
     sign_in("worker1")
-    assert "退回没用的" in client.get(f"{PAPER}/stacks").text
+    assert "退回未用选票" in client.get(f"{PAPER}/stacks").text
     back = {"first_back": paper_numbers.stub(1), "last_back": paper_numbers.stub(3)}
     assert client.post(f"{PAPER}/stacks/back", data=back).status_code == 303
     db.session.rollback()

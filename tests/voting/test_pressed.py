@@ -84,7 +84,7 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
             lots.enter_number(story.actor(login), db.session.get_one(Lot, lot_id), "4711", now)
     auditor, drawn = as_("auditor"), f"/rounds/{story.round.code}/samples/1"
     figures = auditor.get(drawn.removesuffix("/1")).text
-    assert all(said in figures for said in ("抽到了1户，已经问到0户", "一共 1 户登记", "问多少户"))
+    assert all(said in figures for said in ("抽到了1户，已经问到0户", "一共 1 户登记", "抽查户数"))
     assert "1人" not in figures + auditor.get(drawn).text
     assert "请问家里有没有人投过" in auditor.get(drawn).text
     assert "是本人或者家里人投的" in auditor.get(drawn).text

@@ -134,7 +134,7 @@ def test_in_a_browser_the_code_never_leaves_the_device(
     page.get_by_label("回执码").fill(worded.code)
     page.get_by_role("button", name="查找").click()
     page.get_by_text("公布的记录里没有").wait_for()
-    page.get_by_label("您自己加的词").fill("荔枝树")
+    page.get_by_label("自定义校验词").fill("荔枝树")
     page.get_by_role("button", name="查找").click()
     page.get_by_text("找到了").wait_for()
     assert not any(line.startswith("POST") for line in sent)
@@ -151,7 +151,7 @@ def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
     voting.close()
     page.goto(f"{live_server}/rounds/{voting.round.code}/find")
     page.get_by_label("回执码").fill(receipt.code)
-    page.get_by_label("您自己加的词").fill(typed)
+    page.get_by_label("自定义校验词").fill(typed)
 
     def found() -> str:
         page.evaluate("document.querySelector('[data-found]').replaceChildren()")
@@ -161,7 +161,7 @@ def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
     assert "找到了" in found()
     for broken in (lambda route: route.fulfill(status=502, body="Bad Gateway"), lambda route: route.abort()):
         page.route("**/records.csv", broken, times=1)
-        assert "这一次没有查成" in found()
+        assert "查询失败" in found()
 
 
 def test_the_script_and_the_server_hash_alike() -> None:

@@ -50,7 +50,7 @@ def entering(story: Story, in_box: int) -> list[str]:
 
 def test_every_state_says_what_is_next(client: Client, voting: Story) -> None:
     address = f"/rounds/{voting.round.code}"
-    assert "进行到哪一步" in read(client, address, SIGNED_OUT)
+    assert "当前进度" in read(client, address, SIGNED_OUT)
     entering(voting, 0)
     page = read(client, address, SIGNED_OUT)
     assert "现在进行到“录入纸质选票”" in page

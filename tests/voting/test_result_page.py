@@ -138,4 +138,4 @@ def test_what_its_group_put_out_is_not_said_to_have_lacked_money(story: Story, s
     story.freeze()
     voids.adopted(story, [[a, b]] * 12 + [[a, c]] * 8)
     page = sees("resident02", f"/rounds/{story.round.code}/result/3")
-    assert ("一组最多选一个" in page, "逐轮比较有效票" in page, "钱不够" in page) == (True, True, False)
+    assert ("一组最多选一个" in page, "逐轮比较有效票" in page, "资金不足" in page) == (True, True, False)

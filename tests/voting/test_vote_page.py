@@ -167,7 +167,7 @@ def test_the_receipt_is_that_of_the_sealed_ballot_and_reloading_shows_the_same(
     assert page.headers["Cache-Control"] == "no-store"
     assert "玉兰花" in page.text
     assert RECEIPT.findall(client.get(f"{address}/ballot").text) == [code]
-    assert "再看一次回执码" in client.get(f"{address}/recorded").text
+    assert "再次查看回执码" in client.get(f"{address}/recorded").text
     client.post(f"{address}/ballot", data={"choices": [a], "word": "玉兰花"})
     (last,) = RECEIPT.findall(client.get(f"{address}/ballot").text)
     assert last != code  # a new ballot has a new receipt
@@ -210,7 +210,7 @@ def test_a_receipt_goes_with_the_sign_in_and_with_the_ballot_it_is_of(
     client.post(f"{address}/ballot", data={"choices": [a]})
     voting.cast("resident01", a)  # on another telephone
     assert client.get(f"{address}/ballot").headers["Location"] == f"{address}/recorded"
-    assert "再看一次回执码" not in client.get(f"{address}/recorded").text
+    assert "再次查看回执码" not in client.get(f"{address}/recorded").text
     client.post(f"{address}/ballot", data={"choices": [a]})
     assert client.get(f"{address}/ballot").status_code == 200
     client.post("/sign-out")
@@ -225,7 +225,7 @@ def test_a_word_too_long_is_said_on_the_page_that_has_it(
     sign_in("resident01")
     answer = client.post(f"{address}/ballot", data={"choices": [a], "word": "长" * 61})
     assert answer.status_code == 422
-    assert "您加的词太长" in answer.text
+    assert "校验词太长" in answer.text
     assert f'type="hidden" name="choices" value="{a}"' in answer.text
     assert not queries.turnout(voting.round.id)
 

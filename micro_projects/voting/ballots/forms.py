@@ -109,8 +109,8 @@ class BallotForm(Form):
         choices=[],
     )
     page = _PageField()
-    word = StringField(_l("您自己的一个词（可以不填）"))
-    change = SubmitField(_l("回去修改"))
+    word = StringField(_l("自定义校验词（选填）"))
+    change = SubmitField(_l("返回修改"))
     """On the review page: back to the ballot with what was chosen."""
 
     def ballot(self, form: str) -> Ballot:
@@ -139,7 +139,7 @@ class VoidForm(Form):
         choices=[SelectChoice(code, _l(words)) for code, words in GROUNDS.items() if code != UPHELD],
     )
     reason = TextAreaField(
-        _l("发生了什么"),
+        _l("事情经过"),
         validators=[required(), at_most(2000), public],
         description=_l("写明时间、地点和经过，不要写个人信息；议事会据此表决。"),
     )

@@ -186,8 +186,8 @@ def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, Told]) -> list
         Row(_("费用"), [str(line.cost) for line in shown]),
         Row(_("类别"), [_(KINDS[line.kind]) if line.kind else "" for line in shown]),
         Row(_("地点"), [line.location for line in shown]),
-        Row(_("要解决什么"), [_excerpt(text.problem) for text in told]),
-        Row(_("想怎么办"), [_excerpt(text.wish) for text in told]),
+        Row(_("要解决的问题"), [_excerpt(text.problem) for text in told]),
+        Row(_("解决方案"), [_excerpt(text.wish) for text in told]),
         Row(_("谁受益"), [_excerpt(text.beneficiaries) for text in told]),
         Row(_("互斥"), [against.get(line.code, "") for line in shown]),
     ]

@@ -39,7 +39,7 @@ class Letters(Form):
 
     grid = HiddenField()
     seen = HiddenField()
-    submit = SubmitField(_l("印这一批"))
+    submit = SubmitField(_l("打印这一批"))
 
 
 class OpenShift(Form):
@@ -50,6 +50,6 @@ class OpenShift(Form):
         [required(), at_most(60)],
         description=_l("写清楚怎么找到，例如：莲花二村南门岗亭旁。这里写的会公开。"),
     )
-    starts = DateTimeLocalField(_l("几时开"), [required()])
-    ends = DateTimeLocalField(_l("几时关"), [required()])
+    starts = DateTimeLocalField(_l("开放时间"), [required()])
+    ends = DateTimeLocalField(_l("关闭时间"), [required()])
     submit = SubmitField(_l("公布这个投票点"))

@@ -116,6 +116,6 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
         "square_alt": _("打开投票页面的二维码"),
         "ways_title": _("怎么投"),
         "ways": ways,
-        "notes_title": _("请知道"),
+        "notes_title": _("注意事项"),
         "notes": notes,
     }

@@ -17,14 +17,14 @@ class GroupForm(Form):
     """Which proposals, and why only one of them can be."""
 
     proposals = SelectMultipleField(
-        _l("哪些提案最多办一个"),
+        _l("选择互斥的提案"),
         widget=ListWidget(prefix_label=False),
         option_widget=CheckboxInput(),
         validate_choice=False,
         choices=[],
     )
     reason = StringField(
-        _l("为什么只能办一个"),
+        _l("互斥原因"),
         [required(), at_most(60), public],
         description=_l("例如：在同一个地点，或者是同一件事的两种做法。"),
     )

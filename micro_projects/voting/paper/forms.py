@@ -21,8 +21,8 @@ from micro_projects.web.forms import FileOrRows, Form, at_most, chosen, pasted_r
 class OrderForm(Form):
     """How many sheets."""
 
-    sheets = IntegerField(_l("要印多少张"), [required(_l("请填写张数。"))])
-    submit = SubmitField(_l("生成这些选票"))
+    sheets = IntegerField(_l("打印张数"), [required(_l("请填写张数。"))])
+    submit = SubmitField(_l("生成选票"))
 
 
 class StackForm(Form):
@@ -33,9 +33,9 @@ class StackForm(Form):
     )
     last = StringField(_l("最后一张的存根号"), [required()])
     purpose = SelectField(
-        _l("用在哪里"), choices=[SelectChoice(code, _l(words)) for code, words in PURPOSES.items()]
+        _l("用途"), choices=[SelectChoice(code, _l(words)) for code, words in PURPOSES.items()]
     )
-    to = SelectField(_l("交给谁"), coerce=int, description=_l("由这位工作人员负责，直到每一张都登记了去向。"))
+    to = SelectField(_l("领用人"), coerce=int, description=_l("由这位工作人员负责，直到每一张都登记了去向。"))
     submit = SubmitField(_l("登记发出"))
 
 
@@ -78,14 +78,14 @@ class EntryForm(Form):
     """One ballot, as a worker reads it."""
 
     serial = StringField(_l("票号"), [at_most(40)])
-    marks = StringField(_l("选了哪几号"), [at_most(2000)])
+    marks = StringField(_l("所选项目号码"), [at_most(2000)])
     submit = SubmitField(_l("下一张"))
 
 
 class SettleForm(Form):
     """One ballot, as a third person reads it."""
 
-    marks = StringField(_l("这张选票选了哪几号"), [required(), at_most(2000)])
+    marks = StringField(_l("这张选票所选的项目号码"), [required(), at_most(2000)])
     submit = SubmitField(_l("裁定"))
 
 
@@ -93,7 +93,7 @@ class FinishForm(Form):
     """The ballots counted in the box, and why anything is late or missing."""
 
     in_box = IntegerField(
-        _l("票箱里一共数出多少张选票"),
+        _l("票箱内选票张数"),
         [chosen(_l("请填写张数。"))],
         description=_l("请把选票再数一遍，按数出来的填，不要照抄录入的张数。"),
     )

@@ -181,7 +181,7 @@ _AGAINST_NEXT = N_("看错了的，请改正；选票上确实是这样，请输
 FINISH_FIRST = Refusal(
     "finish_pass_first",
     N_("您还有没结束的键盘录入。"),
-    N_("请先在录入页面按“这一次录完了”，再上传表格。"),
+    N_("请先在录入页面按“结束本次录入”，再上传表格。"),
 )
 NOTHING_TO_UNDO = Refusal(
     "nothing_to_undo", N_("没有可以撤回的录入。"), N_("只能撤回自己这一次还没有结束的录入，从最后一张起。")
@@ -189,10 +189,10 @@ NOTHING_TO_UNDO = Refusal(
 NOT_NEWEST = Refusal(
     "not_newest",
     N_("刚才页面上的那一张已经不是最后录入的一张，所以没有撤回。"),
-    N_("请看“刚录的”第一行；确实要撤回那一张，再撤回一次。"),
+    N_("请看“最近录入”第一行；确实要撤回那一张，再撤回一次。"),
 )
 NOTHING_ENTERED = Refusal(
-    "nothing_entered", N_("您这一次还没有录入选票。"), N_("请先录入，再按“这一次录完了”。")
+    "nothing_entered", N_("您这一次还没有录入选票。"), N_("请先录入，再按“结束本次录入”。")
 )
 NO_DIFFERENCE = Refusal(
     "no_difference",
@@ -208,7 +208,7 @@ NOT_A_THIRD = Refusal(
 PASSES_OPEN = Refusal(
     "passes_open",
     N_("还有 %(count)s 个人的录入没有结束。"),
-    N_("请他们在录入页面按“这一次录完了”；本人来不了的，可以在“录入进度和差异”页面替他结束。"),
+    N_("请他们在录入页面按“结束本次录入”；本人来不了的，可以在“录入进度和差异”页面替他结束。"),
 )
 NO_OPEN_PASS = Refusal("no_open_pass", N_("这个人没有还在进行的录入。"), N_("请刷新页面，查看最新情况。"))
 ENTERED_ONCE = Refusal(

@@ -263,7 +263,7 @@ def _course(all_: Shown, row: Row) -> list[dict[str, Any]]:
                 "round": _("第 %(round)s 轮", round=theirs.round),
                 "winner": other.title,
                 "theirs": votes(theirs.effective or 0),
-                "own": _("钱不够") if own is None else votes(own),
+                "own": _("资金不足") if own is None else votes(own),
             }
         )
         if other is row or own is None or theirs.round == shares.taken:

@@ -33,9 +33,9 @@ class FindForm(Form):
 
     code = StringField(_l("回执码"), validators=[required(), at_most(80)])
     word = StringField(
-        _l("您自己加的词"),
+        _l("自定义校验词"),
         validators=[at_most(200)],
-        description=_l("投票时加过词才填，要一字不差。"),
+        description=_l("投票时填过校验词的才需要填写，须完全一致。"),
     )
     submit = SubmitField(_l("查找"))
 

@@ -50,7 +50,7 @@ TOO_MANY_POINTS = Refusal(
     422,
 )
 LONG_WORD = Refusal(
-    "long_word", N_("您加的词太长，选票没有提交。"), N_("请改短一些，最多 %(most)s 个字。"), 422
+    "long_word", N_("校验词太长，选票没有提交。"), N_("请改短一些，最多 %(most)s 个字。"), 422
 )
 
 

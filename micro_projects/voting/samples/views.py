@@ -30,7 +30,7 @@ from micro_projects.web.refusals import words
 class SampleForm(Form):
     """How many are asked."""
 
-    size = IntegerField(_l("问多少人"), validators=[required()])
+    size = IntegerField(_l("抽查人数"), validators=[required()])
     submit = SubmitField(lazy_pgettext("button", "公开抽签"))
 
 
@@ -54,7 +54,7 @@ def samples(code: str) -> Any:
 
 def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
     if round_.unit == "household":
-        form.size.label.text = _("问多少户")
+        form.size.label.text = _("抽查户数")
     audits = independence.audits(me_or_none(), round_.path)
     aside = not audits and may(me_or_none(), "sample.draw", round_.place_id, round_.path)
     page = render_template(

@@ -17,14 +17,14 @@ from micro_projects.web.forms import Form, MoneyField, at_most, narrow
 class SimulationForm(Form):
     """One source; budget and thresholds only where they should differ."""
 
-    round = SelectField(_l("用哪一轮的选票"), validate_choice=False)
+    round = SelectField(_l("选择投票轮次"), validate_choice=False)
     file = FileField(
         _l("或者上传一个文件"),
         description=_l("Pabulib 的 .pb，或者整轮数据的 .json，最多 5 MB。只用来算这一次，不保存。"),
     )
-    budget = MoneyField(_l("预算改成多少"), description=_l("不填就用当时的预算。"))
+    budget = MoneyField(_l("调整后的预算"), description=_l("不填就用当时的预算。"))
     thresholds = StringField(
-        _l("最低得分试几个数"),
+        _l("试算的最低得分"),
         [at_most(60)],
         description=_l("最多三个，用空格隔开，例如 5 20 50。不填就用今年实施细则的最低得分。"),
         filters=[narrow],

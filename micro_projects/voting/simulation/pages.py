@@ -150,7 +150,7 @@ def _spread(outcomes: Sequence[Outcome], shown: _Amounts) -> list[dict[str, Any]
     parts = sorted(outcomes[0].spread, key=lambda part: (part == ELSEWHERE, part))
     return [
         {
-            "name": part or _("没有写明网格的"),
+            "name": part or _("未注明网格"),
             "cells": [
                 _("%(n)s个，%(money)s", n=one.spread[part].projects, money=shown.text(one.spread[part].money))
                 for one in outcomes

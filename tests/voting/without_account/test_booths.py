@@ -106,7 +106,7 @@ def test_a_worker_announces_a_booth_and_everybody_sees_it(
     client.post("/sign-out")
     public = client.get(f"/rounds/{code}").get_data(as_text=True)
     assert "南门岗亭旁" in public
-    assert "还没有开" in public
+    assert "尚未开放" in public
     shift = db.session.scalars(select(BoothShift)).one()
     assert shift.token not in public
     said = db.session.execute(text('SELECT kind FROM log_entry ORDER BY "index" DESC LIMIT 1')).scalar()
@@ -305,7 +305,7 @@ def test_closing_early_is_public_and_ends_what_was_not_used(
     assert client.post(f"{here}/close").status_code == 409
     client.post("/sign-out")
     assert typed(client, shift, code)[0] == 409
-    assert "已经关了" in client.get(f"/rounds/{voting.round.code}").get_data(as_text=True)
+    assert "已关闭" in client.get(f"/rounds/{voting.round.code}").get_data(as_text=True)
     kind = db.session.execute(text('SELECT kind FROM log_entry ORDER BY "index" DESC LIMIT 1')).scalar()
     assert kind == "round.booth_closed"
 

@@ -217,7 +217,7 @@ def test_somebody_at_the_counter_is_found_by_document_or_household(
     (mine,) = code_queries.voters(voting.round.id, code=public_code(voting, "resident01"))
     page = client.post(find, data={"household": mine.household}).get_data(as_text=True)
     assert f'value="{mine.code}"' in page
-    assert "印一封" in page
+    assert "打印一封" in page
     assert "本轮名册上没有查到" in client.post(find, data={"national_id": "1"}).get_data(as_text=True)
     assert "本轮名册上没有查到" in client.post(find, data={}).get_data(as_text=True)
 
