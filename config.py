@@ -106,6 +106,8 @@ class Settings:
     """STORAGE_REGION: what the storage calls its region (default ``us-east-1``)."""
     listen: str = ""
     """LISTEN: an address of this machine where `serve` listens too, for nginx on another one; ``0.0.0.0``: all."""
+    smtp_allow_plaintext: bool = False
+    """SMTP_ALLOW_PLAINTEXT: ``1`` sends the SMTP password unencrypted to a server without STARTTLS (default 0)."""
 
     def clock_now(self) -> Clock:
         """The clock to read; a demo that was loaded lives in a time of its own, which a file in HOME keeps."""
@@ -172,6 +174,7 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         oidc_claim=read.text("OIDC_CLAIM", "national_id"),
         oidc_scope=read.text("OIDC_SCOPE", "openid profile"),
         smtp_url=read.text("SMTP_URL", ""),
+        smtp_allow_plaintext=read.flag("SMTP_ALLOW_PLAINTEXT"),
         mail_from=read.text("MAIL_FROM", ""),
         sms_url=read.text("SMS_URL", ""),
         sms_token=read.text("SMS_TOKEN", ""),

@@ -18,6 +18,10 @@ if TYPE_CHECKING:
 
 PATIENCE = 20
 """Seconds for one answer."""
+NO_STARTTLS = (
+    "the mail server offers no STARTTLS, so the password was not sent. Use smtps://, "
+    "or set MICRO_PROJECTS_SMTP_ALLOW_PLAINTEXT=1 on a trusted network"
+)
 _LATER = (408, 425, 429)
 _NO_SUCH_USER = 81013
 """WeCom's number for a message of whose receivers it knows none."""
@@ -70,8 +74,11 @@ def _mail(settings: Settings, to: str, message: Message) -> None:
         kind = partial(smtplib.SMTP_SSL, context=checked) if server.scheme == "smtps" else smtplib.SMTP
         with kind(server.hostname or "", server.port or 0, timeout=PATIENCE) as line:
             line.ehlo()
-            if server.scheme == "smtp" and line.has_extn("starttls"):
-                line.starttls(context=checked)
+            if server.scheme == "smtp":
+                if line.has_extn("starttls"):
+                    line.starttls(context=checked)
+                elif server.username and not settings.smtp_allow_plaintext:
+                    raise NotTaken(NO_STARTTLS)
             if server.username:
                 line.login(unquote(server.username), unquote(server.password or ""))
             line.send_message(mail)
