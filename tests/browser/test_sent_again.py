@@ -71,7 +71,7 @@ def test_a_comment_is_there_once(proposal: Proposal, plain: Callable[[str], Page
     page, here = plain("resident05"), f"/proposals/{proposal.code}/discussion"
 
     def say(at: Page, words: str) -> None:
-        at.get_by_label("您的话").fill(words)
+        at.get_by_label("发言内容").fill(words)
 
     page.goto(here)
     say(page, "支持，越快越好。")

@@ -136,7 +136,7 @@ def loses_the_line(council: Council, wall: Page, first: Page) -> None:
     first.get_by_text("连接断开，正在重连…").wait_for()
     council.come(18)
     press(first, "提出动议")
-    says(first, "没有发出去")
+    says(first, "未能提交")
     assert box.input_value() == typed
     first.context.set_offline(False)
     first.get_by_text("连接断开，正在重连…").wait_for(state="hidden")
@@ -223,7 +223,7 @@ def test_a_press_whose_answer_was_lost_is_not_said_to_be_unsent(council: Council
     press(member, "线上签到")
     says(member, "您已签到")
     member.locator("[data-said]").wait_for()
-    assert "不知道有没有办成" in member.inner_text("[data-said]")
+    assert "无法确认是否提交成功" in member.inner_text("[data-said]")
 
 
 def open_on_another_device(council: Council) -> None:

@@ -29,7 +29,7 @@ class DecideForm(Form):
     """A decision on reported words."""
 
     outcome = RadioField(
-        _l("怎样处理"),
+        _l("处理结果"),
         [chosen()],
         choices=[
             SelectChoice("keep", _l("保留，不隐藏")),

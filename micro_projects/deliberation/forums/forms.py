@@ -40,21 +40,23 @@ class Call(Form):
             for key, word in rules.FORMS.items()
         ],
     )
-    topic = StringField(_l("谈什么"), [required(), at_most(120)], description=_l("一句话，居民一看就明白。"))
+    topic = StringField(
+        _l("协商议题"), [required(), at_most(120)], description=_l("一句话，居民一看就明白。")
+    )
     about = StringField(
-        _l("针对哪件提案（编号）"), [at_most(40)], description=_l("不针对提案的不用填。"), filters=[capitals]
+        _l("相关提案（编号）"), [at_most(40)], description=_l("不针对提案的不用填。"), filters=[capitals]
     )
     starts_at = DateTimeLocalField(_l("时间"), [required()], format=MOMENT)
     venue = StringField(_l("地点"), [required(), at_most(120)])
-    online = StringField(_l("线上怎样参加"), [at_most(200)])
+    online = StringField(_l("线上参加方式"), [at_most(200)])
     method = TextAreaField(
         _l("怎么谈"),
         [required(), at_most(600)],
         description=_l("先后谁说、每人几分钟、怎样记录。"),
         render_kw={"rows": 3},
     )
-    host = StringField(_l("谁主持"), [required(), at_most(60)], description=_l("姓名和身份，会公开。"))
-    notes = StringField(_l("谁记录"), [required(), at_most(60)])
+    host = StringField(_l("主持人"), [required(), at_most(60)], description=_l("姓名和身份，会公开。"))
+    notes = StringField(_l("记录人"), [required(), at_most(60)])
     experts = TextAreaField(
         _l("专业人员、说明情况的人"), [at_most(400)], description=_l("一行一位。"), render_kw={"rows": 2}
     )
@@ -113,11 +115,11 @@ class NameNumber(Form):
     """The public number that draws, named before it is known."""
 
     source = StringField(
-        _l("号码从哪里来"),
+        _l("公开号码来源"),
         [required(), at_most(120), public],
         description=_l("例如：某一期尚未开奖的彩票；或在居委会当众掷六次骰子。"),
     )
-    due_at = DateTimeLocalField(_l("号码什么时候产生"), [required()], format=MOMENT)
+    due_at = DateTimeLocalField(_l("公开号码产生时间"), [required()], format=MOMENT)
 
     def when(self) -> datetime:
         """The instant, in the community's zone."""

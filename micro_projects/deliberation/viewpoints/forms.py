@@ -15,7 +15,7 @@ class ConversationForm(Form):
     """A question, until when, and the statements it begins with."""
 
     question = StringField(
-        _l("想问大家什么"),
+        _l("征集的问题"),
         [required(_l("请写一个问题。")), at_most(rules.LONGEST_QUESTION), public],
         description=_l("一句话，比如“小区要不要限制电动车进楼道？”"),
     )
@@ -25,14 +25,14 @@ class ConversationForm(Form):
         description=_l("表态之前该知道的：现状、已经定了什么、还能改什么。"),
     )
     proposal = StringField(
-        _l("关于哪件提案"),
+        _l("相关提案"),
         [Optional(), at_most(40)],
         description=_l("填写提案编号；不针对某一件提案就留空。"),
         filters=[capitals],
     )
-    opens_on = DateField(_l("从哪一天开始"), [Optional()], description=_l("留空表示马上开始。"))
+    opens_on = DateField(_l("开始日期"), [Optional()], description=_l("留空表示马上开始。"))
     closes_on = DateField(
-        _l("到哪一天为止"),
+        _l("结束日期"),
         [required(_l("请选结束的日期。"))],
         description=_l("到当天 24:00；开始以后不能再改。"),
     )

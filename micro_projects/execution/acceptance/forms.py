@@ -106,7 +106,7 @@ class ImpressionForm(Form):
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     resident = StringField(
-        _l("代哪位居民说"),
+        _l("代哪位居民发言"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
         filters=[narrow],

@@ -236,7 +236,7 @@ def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Stor
     for login, decides in (("moderator", False), ("affairs", True), ("officer", True)):
         sign_in(client, login)
         page = client.get(f"/words/reviews/{review.token}").text
-        assert ("我在他家门口" in page, "查看并记下" in page) == (decides, decides), login
+        assert ("我在他家门口" in page, "查看（将留下记录）" in page) == (decides, decides), login
 
 
 def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client: Client) -> None:
@@ -260,7 +260,7 @@ def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, c
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
     sign_in(client, "auditor")
-    assert "查看并记下" not in client.get(f"/words/reviews/{review.token}").text
+    assert "查看（将留下记录）" not in client.get(f"/words/reviews/{review.token}").text
 
 
 def test_who_reported_is_named_to_an_auditor_only_on_record(story: Story, client: Client) -> None:

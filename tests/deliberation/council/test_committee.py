@@ -232,7 +232,7 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council,
     assert led_to == {"/c/FT-LH/sessions/new?committee=1"}
     at = f"{council.now.astimezone(ZONE) + timedelta(days=5):%Y-%m-%dT%H:%M}"
     typed = {"starts_at": at, "venue": "二楼", "topics": "楼道", "third": "y"}
-    page = Person(council.app, "officer").press(led_to.pop(), "下一步：看将公开的通知", **typed)
+    page = Person(council.app, "officer").press(led_to.pop(), "下一步：预览将公开的通知", **typed)
     assert "由街道召集的第三次会议" in page.text
 
 

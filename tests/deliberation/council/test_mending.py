@@ -102,7 +102,7 @@ def test_minutes_have_everybody_what_was_said_and_corrections_by_any_member(
         speaking_actions.give(council.moderator, council.session, speech, "", now)
         speaking_actions.end(council.member(1), council.session, speech, now)
     at, chair = f"/sessions/{council.code}", browser(council, "moderator")
-    assert "说了什么" in chair.get(f"{at}/chair").text
+    assert "发言要点" in chair.get(f"{at}/chair").text
     assert chair.post(f"{at}/speeches/1/said", data={"said": "清理要有人签字。"}).status_code == 303
     with pytest.raises(DatabaseError), act():
         db.session.execute(text("UPDATE speech SET seconds = seconds + 1, said = 'another'"))

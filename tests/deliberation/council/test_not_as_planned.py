@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.web.acting import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
-NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：看将公开的通知", "取消会议，并通知全体成员"
+NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：预览将公开的通知", "取消会议，并通知全体成员"
 
 
 def disclosed(council: Council) -> list[str]:
@@ -99,7 +99,7 @@ def test_withdrawn_called_off_put_off_and_adjourned(council: Council) -> None:
     member.press(seat, "我要发言")
     assert "请宣布下一项：讨论：停车" in chair.press(again, "这一项留待下次会议").text
     assert [m.state for m in council.hall.motions] == ["withdrawn", "withdrawn", "lapsed"]
-    assert "不说了，放下" not in member.open(seat).text
+    assert "撤回发言要求" not in member.open(seat).text
     assert "宣布休会" not in chair.open(desk).text
     council.go(14)
     ended = chair.press(desk, "人数不足，宣布休会")
@@ -215,7 +215,7 @@ def test_a_by_election_is_void_before_or_after_its_count(council: Council) -> No
 def test_an_interest_that_ended_stays_in_the_register(council: Council) -> None:
     member, here = Person(council.app, "council01"), "/c/FT-LH/council/interests"
     member.press(here, "申报并公开", kind="property", text="三号楼的一间商铺")
-    assert "三号楼的一间商铺" not in member.press(here, "这一条已经没有了", nth=-1).text
+    assert "三号楼的一间商铺" not in member.press(here, "此项已不存在", nth=-1).text
     assert disclosed(council)[:2] == ["member.interests"] * 2
     assert "三号楼的一间商铺" in member.open("/c/FT-LH/council/register").text
 

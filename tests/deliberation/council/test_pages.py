@@ -165,7 +165,7 @@ def decides_a_members_motion(council: Council, people: People) -> None:
     council.clock.forward(vote_rules.PATIENCE)
     post("moderator", at + "/motions/3/declare")
     post("council02", at + "/items/new", text="感谢志愿者。")
-    assert "谁怎样表决" in get("", at)
+    assert "记名表决详情" in get("", at)
 
 
 def writes_its_minutes(council: Council, people: People) -> None:

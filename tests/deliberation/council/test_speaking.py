@@ -303,7 +303,7 @@ def test_over_http(open_item: Council) -> None:
     assert "的程序问题" in chair.get(f"{at}/chair").text
     assert chair.post(f"{at}/speeches/3/give").status_code == 303
     assert "请您稍等" in member.get(f"{at}/seat").text
-    assert "收回程序问题" in other.get(f"{at}/seat").text
+    assert "撤回程序问题" in other.get(f"{at}/seat").text
     assert chair.post(f"{at}/speeches/3/rule", data={"ruling": "sustained", "reason": ""}).status_code == 422
     assert chair.post(f"{at}/speeches/3/rule", data={"reason": "照第六条"}).status_code == 422
     ruled = chair.post(f"{at}/speeches/3/rule", data={"ruling": "sustained", "reason": "照第六条"})

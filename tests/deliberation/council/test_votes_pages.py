@@ -116,7 +116,7 @@ def secretly(room: Room) -> None:
     assert len(codes) == 2
     room.post("", "/secret", 422, code="AAAA-AAAA", choice="yes")
     room.post("", "/secret", 422, code=codes[0], choice="maybe")
-    assert "投好了" in room.of("").post(
+    assert "投票成功" in room.of("").post(
         f"{room.base}/secret", data={"code": codes[0].lower(), "choice": "no"}, follow_redirects=True
     ).get_data(as_text=True)
     assert "已经用过" in room.post("", "/secret", 409, code=codes[0], choice="yes")

@@ -181,7 +181,7 @@ def test_talking_over_http(story: Story, client: Client) -> None:
     client.post(f"{here}/comments", data={"stance": "improve", "text": "扶手做双层。"})
     token = token_of(db.session.scalars(sa.select(Comment)).one())
     change = f"{here}/discussion/{token}/revise"
-    assert "修改我的话" in client.get(change).text
+    assert "修改我的发言" in client.get(change).text
     assert client.post(change, data={"text": "扶手请做双层。"}).status_code == 303
     assert "已编辑" in client.get(f"{here}/discussion").text
     story.clock.forward(timedelta(minutes=10))

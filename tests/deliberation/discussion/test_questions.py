@@ -174,7 +174,7 @@ def test_the_database_itself_guards_questions(story: Story) -> None:
 def test_the_list_of_what_is_not_answered(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = "/c/FT-LH/2026/questions"
-    assert "没有等着答复的提问" in client.get(here).text
+    assert "没有待答复的提问" in client.get(here).text
     question = asked(story, proposal)
     page = client.get(here).text
     assert "谁来管？" in page

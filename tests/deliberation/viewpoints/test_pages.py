@@ -93,7 +93,7 @@ def test_at_the_counter(talk: Talk, client: Client) -> None:
     kept = client.post(f"{here}/counter", data={"resident": "DEMO00000001", "statement-3": "agree"})
     assert kept.status_code == 303
     page = client.get(kept.location).text
-    assert "已经记下" in page
+    assert "已保存" in page
     assert "checked" not in page  # neither this resident's nor anybody's answers
     assert talk.row.answers == 2
 
@@ -107,7 +107,7 @@ def test_hidden_until_twenty_are_counted_then_shown_and_nobody_is_seen(talk: Tal
     assert "正在统计" in client.get(here).text
     talk.pass_time(minutes=1)
     seen = client.get(here).text
-    assert "大家想到一起的" in seen
+    assert "共识" in seen
     assert seen.index("楼下要有足够的充电位") < seen.index("分歧在哪里")
     assert seen.count("<circle") == 2 + seen.split('<svg class="groups"')[0].count("<circle")
     assert re.findall(r'class="group-size"[^>]*>(\d+)<', seen) == ["14", "12"]
@@ -271,4 +271,4 @@ def test_in_english_one_agrees_or_disagrees(talk: Talk, client: Client) -> None:
     sign_in(client, "resident01")
     client.post("/preferences", data={"lang": "en"})
     page = client.get("/conversations/FT-LH-V1/answer").text
-    assert re.findall(r'name="answer" value="\w+">([^<]+)<', page) == ["Agree", "Disagree", "Cannot say"]
+    assert re.findall(r'name="answer" value="\w+">([^<]+)<', page) == ["Agree", "Disagree", "Not sure"]

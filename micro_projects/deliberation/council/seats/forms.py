@@ -65,7 +65,7 @@ class AddMember(Form):
 class EndMember(Form):
     """Why a term ends before its day, and when."""
 
-    why = SelectField(_l("为什么离任"), choices=[SelectChoice(k, _l(v)) for k, v in seat_rules.LEFT.items()])
+    why = SelectField(_l("离任原因"), choices=[SelectChoice(k, _l(v)) for k, v in seat_rules.LEFT.items()])
     on = DateField(_l("从哪一天起不再任职"), [required()])
     submit = SubmitField(_l("登记离任"))
 
@@ -81,7 +81,7 @@ class Announce(Form):
     """A by-election and its candidates."""
 
     how = SelectField(_l("怎样产生"), choices=[SelectChoice(k, _l(v)) for k, v in CHOSEN.items()])
-    held_on = DateField(_l("哪天举行"), [required()])
+    held_on = DateField(_l("举行日期"), [required()])
     venue = StringField(_l("地点"), [required(), at_most(120)], description=_l("居民可以到场监督。"))
     until_on = DateField(_l("新成员的任期结束（当天不再任职）"), [required()])
     candidates = TextAreaField(
@@ -114,7 +114,7 @@ class Count(Form):
 class Void(Form):
     """Why a by-election is held again."""
 
-    reason = StringField(_l("为什么无效（会公开）"), [required(), at_most(200)])
+    reason = StringField(_l("无效原因（会公开）"), [required(), at_most(200)])
 
 
 class DeclareInterest(Form):
@@ -124,7 +124,7 @@ class DeclareInterest(Form):
         _l("哪一类"), choices=[SelectChoice(k, _l(v)) for k, v in interest_rules.KINDS.items()]
     )
     text = TextAreaField(
-        _l("是什么（会公开）"),
+        _l("具体内容（会公开）"),
         [Optional(), at_most(200)],
         description=_l(
             "一句话，例如：在某某物业公司任保洁主管。房产不用写地址，位置可以下一步在地图上点，不公开。"
@@ -149,7 +149,7 @@ class DeclareInterest(Form):
         filters=[narrow],
     )
     since_on = DateField(
-        _l("从什么时候起"), [Optional()], description=_l("不填，或者填了以后的日子，都从今天算起。")
+        _l("起始日期"), [Optional()], description=_l("不填，或者填了以后的日子，都从今天算起。")
     )
     submit = SubmitField(_l("申报并公开"))
 
@@ -165,8 +165,8 @@ class DeclareInterest(Form):
 class ChallengeForm(Form):
     """Which member has which interest in which item."""
 
-    item = SelectField(_l("哪一项议题"), [required()])
-    member = SelectField(_l("哪一位成员"), [required()])
+    item = SelectField(_l("议题"), [required()])
+    member = SelectField(_l("申请回避的对象"), [required()])
     reason = TextAreaField(
         _l("有什么利害关系"),
         [required(), at_most(300)],
@@ -181,7 +181,7 @@ class DraftCommittee(Form):
 
     members = Ticks(_l("成员（五至九位）"))
     purposes = Ticks(
-        _l("可以决定什么"),
+        _l("授权事项"),
         choices=[SelectChoice(k, _l(v)) for k, v in committee_rules.MAY.items()],
     )
     limit = DecimalField(

@@ -60,7 +60,7 @@ class Convene(Form):
         _l("开会时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
     )
     venue = StringField(_l("地点"), [required(), at_most(120)], description=_l("写到房间，居民也会来旁听。"))
-    online = StringField(_l("线上或电话怎样参加"), [at_most(200)], description=_l("不写就是只能到现场。"))
+    online = StringField(_l("线上或电话参会方式"), [at_most(200)], description=_l("不写就是只能到现场。"))
     topics = TextAreaField(
         _l("其他议题"),
         [at_most(800)],
@@ -112,17 +112,17 @@ class Ruling(Form):
 class Said(Form):
     """What somebody said, in the chair's words."""
 
-    said = TextAreaField(_l("说了什么（写进纪要，可以不写）"), [at_most(600), public])
+    said = TextAreaField(_l("发言要点（写进纪要，选填）"), [at_most(600), public])
 
 
 class MoveSession(Form):
     """Another time or place for a session that was called."""
 
     starts_at = DateTimeLocalField(
-        _l("改到什么时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
+        _l("新的开会时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
     )
     venue = StringField(_l("地点"), [required(), at_most(120)])
-    online = StringField(_l("线上或电话怎样参加"), [at_most(200)])
+    online = StringField(_l("线上或电话参会方式"), [at_most(200)])
     reason = StringField(_l("理由（会公开）"), [required(), at_most(200)], id="move-reason")
     submit = SubmitField(_l("改期，并通知全体成员"))
 
@@ -136,7 +136,7 @@ class Move(Form):
     """A motion, an amendment, or a matter of one's own."""
 
     text = TextAreaField(
-        _l("要会议决定什么"),
+        _l("动议内容"),
         [required(), at_most(400), public],
         description=_l("附议后文字不能再改。"),
         render_kw={"rows": 3},
@@ -148,12 +148,12 @@ class NameLot(Form):
     """The public number that draws the signers, named before it is known."""
 
     source = StringField(
-        _l("号码从哪里来"),
+        _l("公开号码来源"),
         [at_most(120), public],
         description=_l("不写就是：会场当众掷六次骰子，依次记下点数。也可以写某一期尚未开奖的彩票。"),
     )
     due_at = DateTimeLocalField(
-        _l("号码什么时候产生"),
+        _l("公开号码产生时间"),
         [Optional()],
         format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"],
         description=_l("不写就是五分钟后。必须在约定之后。"),
@@ -182,7 +182,7 @@ class Suggest(Form):
     """A correction of one paragraph."""
 
     paragraph = IntegerField(_l("第几段"), [required()])
-    text = TextAreaField(_l("应当怎样写"), [required(), at_most(4000), public], render_kw={"rows": 8})
+    text = TextAreaField(_l("更正后的内容"), [required(), at_most(4000), public], render_kw={"rows": 8})
     submit = SubmitField(_l("提出更正"))
 
 
@@ -202,7 +202,7 @@ class Topic(Form):
     """What a required session should be about."""
 
     by = HiddenField()
-    topic = StringField(_l("要求就什么开会"), [required(), at_most(120), public])
+    topic = StringField(_l("会议议题"), [required(), at_most(120), public])
     entry = StringField(
         _l("居民的名册编号"),
         [at_most(40)],

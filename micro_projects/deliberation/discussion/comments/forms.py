@@ -24,7 +24,7 @@ class SayingForm(Form):
     """The one box: say something, with or without a stance, or ask somebody who has to answer."""
 
     stance = RadioField(
-        _l("您想"),
+        _l("发言类型"),
         [Optional()],
         choices=[
             *(SelectChoice(k, _l(comment_rules.STANCES[k])) for k in comment_rules.OFFERED),
@@ -35,13 +35,13 @@ class SayingForm(Form):
         description=_l("提问会限期公开答复；没有答复之前，一直显示等了几天。"),
     )
     text = TextAreaField(
-        _l("您的话"),
+        _l("发言内容"),
         [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)],
         description=_l("会公开。说的话十分钟内可以改，提问问出后不能改。不要写个人的电话、住址、证件号码。"),
     )
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
     resident = StringField(
-        _l("代哪位居民说"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+        _l("代哪位居民发言"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
     )
 
     @property
@@ -71,14 +71,14 @@ class ReplyForm(Form):
 class RevisionForm(Form):
     """One's own words, changed."""
 
-    text = TextAreaField(_l("您的话"), [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)])
+    text = TextAreaField(_l("发言内容"), [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)])
 
 
 class QuestionForm(Form):
     """A question and to whom, as programs send it; people use the one box."""
 
     to_role = RadioField(
-        _l("问谁"),
+        _l("提问对象"),
         [chosen()],
         choices=[SelectChoice(k, _l(v)) for k, v in question_rules.ROLES_ASKED.items()],
         default="worker",

@@ -21,17 +21,17 @@ class PlanForm(Form):
     """When, where, with whom."""
 
     starts_at = DateTimeLocalField(
-        _l("什么时候去"),
+        _l("踏勘日期和时间"),
         [required(_l("请填写日期和时间。"))],
         format=["%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"],
         description=_l("选居民方便的时间，周末或傍晚去的人多。"),
     )
     meeting = StringField(
-        _l("在哪里集合"), [required(), at_most(120)], description=_l("写得第一次来的人也找得到。")
+        _l("集合地点"), [required(), at_most(120)], description=_l("写得第一次来的人也找得到。")
     )
     leader = StringField(_l("谁带队"), [required(), at_most(60)], description=_l("姓名和身份，会公开。"))
     look_at = TextAreaField(
-        _l("去看什么"),
+        _l("踏勘内容"),
         [at_most(600)],
         description=_l("例如：管线从哪里过、晚上亮不亮。"),
         render_kw={"rows": 3},
@@ -58,7 +58,7 @@ class CancelForm(Form):
     """Why not."""
 
     reason = TextAreaField(
-        _l("为什么不去了"), [required(), at_most(300)], description=_l("会公开，报了名的人会收到通知。")
+        _l("取消原因"), [required(), at_most(300)], description=_l("会公开，报了名的人会收到通知。")
     )
 
 
@@ -66,7 +66,7 @@ class ReportForm(Form):
     """Who came, what was found, up to three photos."""
 
     came = SelectMultipleField(
-        _l("报了名的人，谁到了"),
+        _l("到场的报名者"),
         [Optional()],
         choices=[],
         coerce=int,
@@ -74,7 +74,7 @@ class ReportForm(Form):
         widget=widgets.ListWidget(prefix_label=False),
     )
     others = TextAreaField(
-        _l("还有谁参加"),
+        _l("其他参加人"),
         [at_most(1200)],
         description=_l("一行一位，写姓名和身份，例如“街道市政科工作人员”。会公开；不愿公开姓名的写称呼。"),
         render_kw={"rows": 3},
