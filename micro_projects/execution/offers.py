@@ -103,7 +103,7 @@ def _resident(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if asked and asked.closed_at is None and now < asked.closes_at and can("evaluation.answer"):
         return [Offer(_("评价：问题解决了吗？"), f"/projects/{seen.whole.project.code}/evaluate")]
     if seen.whole.project.state in HEARD and by.roll_entry(seen.whole.project.place_id) is not None:
-        return [Offer(_("说说用着怎么样"), _at(seen, "acceptance", _anchor="impressions"))]
+        return [Offer(_("反馈使用感受"), _at(seen, "acceptance", _anchor="impressions"))]
     return []
 
 
@@ -120,12 +120,12 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     elif state == "procuring":
         changing = (_("内容或金额正在调整。"),) if seen.variation else ()
         made.append(
-            _to_open(seen, now) or Offer(_("看报价、确定中选单位"), _at(seen, "procurement"), changing)
+            _to_open(seen, now) or Offer(_("查看报价、确定中选单位"), _at(seen, "procurement"), changing)
         )
     if state == "contracted":
         made.append(Offer(_("登记开工"), _at(seen, "start")))
     if state == "settling" and whole.settlement is None:
-        made.append(Offer(_("看决算和违约金"), _at(seen, "account")))
+        made.append(Offer(_("查看决算和违约金"), _at(seen, "account")))
     if state == "acceptance":
         made += _to_accept(seen, by)
     variation = seen.variation
@@ -236,7 +236,7 @@ def _not_chosen(seen: Seen, now: datetime) -> list[Offer]:
     """A firm without this contract: money it is owed, and its word against an award it did not get."""
     made = [Offer(_("请款"), _at(seen, "request_payment"))] if seen.claim else []
     if seen.quoted and seen.whole.award and not seen.released("E1", now):
-        made.append(Offer(_("看中选结果和全部报价，可以提异议"), _at(seen, "procurement"), optional=True))
+        made.append(Offer(_("查看中选结果和全部报价，可以提异议"), _at(seen, "procurement"), optional=True))
     return made
 
 

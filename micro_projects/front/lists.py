@@ -58,7 +58,7 @@ def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
                 (_("投票轮次"), "voting.index", year),
                 (_("全部项目"), "projects.projects", year),
                 (_("资金"), "funds.money", year),
-                (_("账簿和银行对得上吗"), "bank.differences", year),
+                (_("账簿与银行对账"), "bank.differences", year),
             ],
         ),
         (

@@ -160,8 +160,8 @@ def test_a_visitor_finds_where_a_projects_money_went(person: Person, script: boo
     page.get_by_role("link", name="三号楼前坡道加装扶手和防滑条").click()
     said = page.inner_text("main")
     assert "已拨付" in said
-    assert "钱去了哪里" in said
-    page.get_by_role("link", name="看每一笔分录").click()
+    assert "资金去向" in said
+    page.get_by_role("link", name="资金明细").click()
     assert page.locator("main table tbody tr").count() > 5
 
 

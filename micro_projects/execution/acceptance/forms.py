@@ -50,7 +50,7 @@ def asking_for_photo(form: Any, item: CheckItem) -> Any:
 
 def _days(label: Any = None) -> IntegerField:
     return IntegerField(
-        label or _l("几个工作日内改好"),
+        label or _l("整改期限（工作日）"),
         [Optional(), NumberRange(1, 60, _l("请填写1到60之间的整数。"))],
         description=_l("不填就按实施细则的整改时限。"),
     )
@@ -75,7 +75,7 @@ class FaultForm(RejectForm):
 class MendForm(Form):
     """How it was mended."""
 
-    text = TextAreaField(_l("怎么改的"), [required(), at_most(500), public], description=_l("会公开。"))
+    text = TextAreaField(_l("整改情况"), [required(), at_most(500), public], description=_l("会公开。"))
     photo = PhotoField(_l("改好后的照片"))
     alt = AltField(of="photo")
 
@@ -84,7 +84,7 @@ class AgainForm(Form):
     """A second look."""
 
     passed = RadioField(
-        _l("改好了吗？"),
+        _l("复验结果"),
         [chosen()],
         choices=[SelectChoice("yes", _l("改好了，合格")), SelectChoice("no", _l("还是不合格"))],
     )
@@ -98,11 +98,11 @@ class ImpressionForm(Form):
     """How it works in use."""
 
     text = TextAreaField(
-        _l("用着怎么样"),
+        _l("使用情况"),
         [required(_l("请写一句话。")), at_most(rules.LONGEST_IMPRESSION)],
         description=_l("会公开。说说好不好用、哪里不方便；不要写个人的电话、住址。"),
     )
-    fault = BooleanField(_l("有毛病，请社区答复"))
+    fault = BooleanField(_l("有问题，请社区答复"))
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     resident = StringField(

@@ -158,7 +158,7 @@ def fail_item(code: str, number: int) -> Any:
         title=_("不合格：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
         lede=_("写明哪里不行，拍一张照片。承接单位改好后，只复验这一项。"),
-        label=_("记下这一项"),
+        label=_("保存这一项"),
         files=True,
         back=url_for("projects.cosign", code=code),
     )
@@ -269,7 +269,7 @@ def reject(code: str) -> Any:
     project, form = queries.project(code), RejectForm()
     items = queries.check_items(_newest(project).id)
     form.number.choices = [SelectChoice(one.number, _(one.text)) for one in items]
-    form.number.choices.append(SelectChoice(0, _("清单以外的事")))
+    form.number.choices.append(SelectChoice(0, _("清单以外的问题")))
     return answer(
         project,
         "project.accept",

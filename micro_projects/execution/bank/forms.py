@@ -83,15 +83,17 @@ def _several(label: Any) -> SelectMultipleField:
 class ChoosePayments(Form):
     """Which payments go to the bank together."""
 
-    payments = _several(_l("这次付哪几笔"))
+    payments = _several(_l("本次付款的款项"))
 
 
 class NotPaid(Form):
     """Which payments of an order the bank did not make, and why."""
 
-    payments = _several(_l("哪几笔没有付"))
+    payments = _several(_l("未付成功的款项"))
     reason = TextAreaField(
-        _l("银行怎么说"), [required(), at_most(500)], description=_l("照网银或者回单上写的填；给审计员看。")
+        _l("银行给出的原因"),
+        [required(), at_most(500)],
+        description=_l("照网银或者回单上写的填；给审计员看。"),
     )
 
 
@@ -107,7 +109,7 @@ class Upload(Form):
     )
     pasted = pasted_rows()
     account = SelectField(
-        _l("哪个账户的"), validate_choice=False, description=_l("文件里写了账号的，以文件为准。")
+        _l("所属账户"), validate_choice=False, description=_l("文件里写了账号的，以文件为准。")
     )
     opening = MoneyField(
         _l("期初余额"), [Optional()], description=_l("文件里有余额列的不用填。整月没有收支的，两个都要填。")

@@ -28,11 +28,11 @@ class MilestoneRow(Form):
         csrf = False
 
     title = StringField(_l("节点名称"), [Optional(), at_most(60)])
-    evidence = StringField(_l("完成时要出示什么"), [Optional(), at_most(200)])
+    evidence = StringField(_l("完成时需提交的佐证"), [Optional(), at_most(200)])
     weight = IntegerField(
         _l("比重（百分之几）"), [Optional(), NumberRange(1, 100, _l("请填写1到100之间的整数。"))]
     )
-    amount = MoneyField(_l("完成后付多少"), [Optional()])
+    amount = MoneyField(_l("完成后付款金额"), [Optional()])
     due_on = DateField(_l("完成日期"), [Optional()])
 
     def is_empty(self) -> bool:

@@ -116,7 +116,7 @@ def suspend(code: str) -> Any:
         title=_("暂停实施"),
         step="suspend",
         lede=_("暂停期间不催承接单位；恢复以后，没做完的各项期限按停工的天数顺延。"),
-        label=_("暂停，并公开理由"),
+        label=_("暂停并公开理由"),
     )
 
 
@@ -133,5 +133,5 @@ def resume(code: str) -> Any:
         title=_("恢复实施"),
         step="resume",
         lede=_("恢复后承接单位可以继续提交节点。"),
-        label=_("恢复，并公开理由"),
+        label=_("恢复并公开理由"),
     )

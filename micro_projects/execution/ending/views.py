@@ -72,7 +72,7 @@ def propose_termination(code: str) -> Any:
         title=_("提请终止"),
         step="terminate",
         lede=_("承接单位先说明情况，再列入议事会议程；议事会通过、街道确认后项目才终止。"),
-        label=_("提请，并公开理由"),
+        label=_("提请并公开理由"),
     )
 
 
@@ -99,7 +99,7 @@ def say_its_side(code: str) -> Any:
         ending=ending,
         faults=settlement_rules.FAULTS,
         template="execution/ending.html",
-        label=_("提交，并公开"),
+        label=_("提交并公开"),
     )
 
 
@@ -118,7 +118,7 @@ def propose_replacement(code: str) -> Any:
         title=_("提请更换承接单位"),
         step="replace",
         lede=_("承接单位先说明情况，再由财务决定。已核实的工作照付，没有用完的钱留在项目里。"),
-        label=_("提请，并公开理由"),
+        label=_("提请并公开理由"),
     )
 
 
@@ -268,6 +268,6 @@ def order_mending(code: str) -> Any:
         do,
         title=_("交给别的单位代修"),
         lede=_("承接单位过了期限还没修好的，可以代修，费用从质保金支付；剩下的质保期满后照样退还。"),
-        label=_("决定代修，并公开"),
+        label=_("决定代修并公开"),
         back=url_for("projects.warranty", code=code),
     )

@@ -48,7 +48,7 @@ def cycle_unfinished(cycle_id: int) -> bool:
 
 def project_links(project: Any, actor: Actor | None) -> list[tuple[str, str]]:
     """Where one reads whose money a project is built with."""
-    return [(_("钱从哪里来"), url_for("funds.sources", code=project.code))]
+    return [(_("资金来源"), url_for("funds.sources", code=project.code))]
 
 
 def pool_available(cycle_id: int) -> Money:

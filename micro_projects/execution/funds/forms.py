@@ -12,14 +12,14 @@ from micro_projects.web.forms import Form, MoneyField, at_most, chosen, public, 
 class RecordTopUp(Form):
     """A further grant, as its paper says."""
 
-    amount = MoneyField(_l("追加多少"), [chosen(_l("请填写金额。"))])
+    amount = MoneyField(_l("追加金额"), [chosen(_l("请填写金额。"))])
     document = StringField(
         _l("拨款文件的文号"),
         [required(_l("请照文件填写文号。")), at_most(80), public],
         description=_l("例如：青财预〔2026〕12号"),
     )
     reason = TextAreaField(
-        _l("为什么追加"),
+        _l("追加理由"),
         [required(_l("请写一两句理由。")), at_most(500), public],
         description=_l("这段话会公开。"),
         render_kw={"rows": 3},
@@ -30,7 +30,7 @@ class AgreePledge(Form):
     """What somebody agreed to pay towards a project."""
 
     party = RadioField(
-        _l("谁出资"),
+        _l("出资方"),
         [chosen()],
         choices=[
             SelectChoice("organisation", _l("单位")),
@@ -39,13 +39,13 @@ class AgreePledge(Form):
         ],
     )
     name = StringField(
-        _l("怎样称呼"),
+        _l("出资方称呼"),
         [required(), at_most(60)],
         description=_l(
             "单位写全名；居民写“3号楼住户”这样的称呼；个人写本人愿意公开的称呼，可以是“一位居民”。会公开。"
         ),
     )
-    amount = MoneyField(_l("约定出多少"), [chosen(_l("请填写金额。"))])
+    amount = MoneyField(_l("约定金额"), [chosen(_l("请填写金额。"))])
     condition = TextAreaField(
         _l("出资的条件"),
         [at_most(300)],
@@ -62,7 +62,7 @@ class AgreePledge(Form):
 class RecordContribution(Form):
     """What arrived of a pledge."""
 
-    amount = MoneyField(_l("到账多少"), [chosen(_l("请填写金额。"))])
+    amount = MoneyField(_l("到账金额"), [chosen(_l("请填写金额。"))])
     reference = StringField(
         _l("银行回单号"), [required(_l("请照银行回单填写。")), at_most(80)], description=_l("会公开。")
     )
@@ -93,7 +93,7 @@ class WhyStrike(Form):
 class AskFreeze(Form):
     """A court's or an audit's order to stop money; `of` is offered by the view."""
 
-    of = SelectField(_l("冻结谁的钱"), [chosen()])
+    of = SelectField(_l("冻结范围"), [chosen()])
     ground = RadioField(
         _l("依据"), [chosen()], choices=[SelectChoice(code, _l(name)) for code, name in GROUNDS.items()]
     )

@@ -61,7 +61,7 @@ class _InvoiceNumber:
 class RequestPayment(Form):
     """What for, how much, which invoice."""
 
-    what = RadioField(_l("请哪一笔款"), [chosen()])
+    what = RadioField(_l("请款事项"), [chosen()])
     invoice = InvoiceField(_l("发票"))
     amount = MoneyField(_l("金额"), [required()])
     issuer = StringField(
@@ -118,4 +118,4 @@ class CompleteInvoice(Form):
 class CorrectInvoice(CompleteInvoice):
     """The same once more, and why."""
 
-    reason = StringField(_l("为什么更正"), [required(), at_most(200), public])
+    reason = StringField(_l("更正原因"), [required(), at_most(200), public])

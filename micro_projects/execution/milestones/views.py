@@ -169,7 +169,7 @@ def vary(code: str) -> Any:
             "累计超过合同金额的%(share)s%%，或改变内容的，由议事会表决、街道确认、公示后生效；其余由街道确认。",
             share=f"{pack_of(project).variation / 100:g}",
         ),
-        label=_("提出，并公开"),
+        label=_("提出并公开"),
     )
 
 

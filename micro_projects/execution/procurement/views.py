@@ -285,7 +285,7 @@ def rescope(code: str) -> Any:
         lede=_(
             "报价太少或太高时可以调整：先由议事会表决，街道确认，再公示，合计不超过%(cap)s。", cap=project.cap
         ),
-        label=_("提交议事会，并公开"),
+        label=_("提交议事会并公开"),
     )
 
 

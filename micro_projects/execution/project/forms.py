@@ -106,7 +106,7 @@ class Quote(Form):
 
     amount = MoneyField(_l("报价"), [required()])
     days = IntegerField(
-        _l("多少天完成"),
+        _l("工期（天）"),
         [required(), NumberRange(1, 730, _l("请填写1到730之间的天数。"))],
         description=_l("从开工算起。"),
     )
@@ -120,17 +120,17 @@ class Quote(Form):
 class Rescope(Form):
     """Before a contract: less content, or more money."""
 
-    amount = MoneyField(_l("追加多少钱"), [Optional()], description=_l("从变更预备金追加；不追加的不填。"))
+    amount = MoneyField(_l("追加金额"), [Optional()], description=_l("从变更预备金追加；不追加的不填。"))
     scope = BooleanField(_l("要做的内容也改变"), description=_l("已有的报价作废，按新内容重新邀请。"))
     reason = TextAreaField(
-        _l("改成什么，为什么"), [required(), at_most(1000)], description=_l("议事会据此表决；会公开。")
+        _l("调整内容和理由"), [required(), at_most(1000)], description=_l("议事会据此表决；会公开。")
     )
 
 
 class AwardForm(Form):
     """Which quotation, and why."""
 
-    contractor = RadioField(_l("选哪一家"), [chosen()], coerce=int)
+    contractor = RadioField(_l("中选单位"), [chosen()], coerce=int)
     reason = TextAreaField(
         _l("理由"),
         [at_most(1000)],
@@ -164,7 +164,7 @@ class Suspend(Form):
     """Why work stands still, and until when."""
 
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由会公开。"))
-    until_on = DateField(_l("预计哪天恢复"), [required()], description=_l("到期没有恢复，会公开为逾期。"))
+    until_on = DateField(_l("预计恢复日期"), [required()], description=_l("到期没有恢复，会公开为逾期。"))
 
 
 class Confirm(Form):
@@ -206,7 +206,7 @@ class Check(Form):
     """Looked at: passed or not."""
 
     passed = RadioField(
-        _l("现场看过以后"),
+        _l("现场查验结果"),
         [chosen()],
         choices=_yes_no(_l("合格"), _l("不合格，退回")),
     )
@@ -234,9 +234,9 @@ class Inspect(Check):
 class Vary(Form):
     """A change of price, time or scope."""
 
-    milestone = SelectField(_l("涉及哪个节点"), [chosen()], coerce=int)
+    milestone = SelectField(_l("涉及的节点"), [chosen()], coerce=int)
     direction = RadioField(
-        _l("金额怎么变"),
+        _l("金额变化方式"),
         [chosen()],
         choices=[
             SelectChoice("more", _l("追加")),
@@ -245,7 +245,7 @@ class Vary(Form):
         ],
         default="same",
     )
-    amount = MoneyField(_l("变化多少"), [Optional()], description=_l("金额不变的不填。"))
+    amount = MoneyField(_l("变化金额"), [Optional()], description=_l("金额不变的不填。"))
     days = IntegerField(
         _l("工期延长几天"),
         [Optional(), NumberRange(-365, 365, _l("请填写-365到365之间的天数。"))],
@@ -257,7 +257,7 @@ class Vary(Form):
     def validate_direction(self, field: RadioField) -> None:
         """More or less is by some amount."""
         if field.data != "same" and self.amount.data is None and not self.amount.process_errors:
-            raise ValidationError(_l("选了追加或核减，请在下面填变化多少；金额不变的，请选“不变”。"))
+            raise ValidationError(_l("选了追加或核减，请在下面填变化金额；金额不变的，请选“不变”。"))
 
     def validate_amount(self, field: MoneyField) -> None:
         """An amount goes one way or the other."""
@@ -271,7 +271,7 @@ class Reverse(Form):
     BY_BANK = SelectChoice("bank", _l("银行退回，钱还是要付给承接单位"))
 
     cause = RadioField(
-        _l("钱为什么回来"),
+        _l("退款原因"),
         [chosen()],
         choices=[
             BY_BANK,

@@ -195,7 +195,7 @@ EVIDENCE_NEEDED = Refusal(
 ENOUGH_FILES = Refusal(
     "enough_files",
     N_("一次最多提交%(most)d张照片和文件。"),
-    N_("请先取下不要紧的，再添加；其余的可以写在说明里。"),
+    N_("请先移除不重要的，再添加；其余的可以写在说明里。"),
     422,
 )
 NOT_RUNNING = Refusal(

@@ -59,7 +59,7 @@ class Answers(Form):
 class Insist(Form):
     """Why the answer is not accepted."""
 
-    text = TextAreaField(_l("为什么不接受"), [required(), at_most(1000)], description=PUBLIC)
+    text = TextAreaField(_l("不接受的理由"), [required(), at_most(1000)], description=PUBLIC)
 
 
 class Decide(Form):
@@ -83,7 +83,7 @@ class Waive(Form):
     """A penalty lowered or waived."""
 
     penalty = MoneyField(
-        _l("还要扣多少"),
+        _l("仍需扣除的金额"),
         [chosen(_l("请填写这一项。"))],
         description=_l("只能比现在少；全部免除填0。工程还没做完的，以后再拖延也不会多扣。"),
     )
@@ -144,15 +144,15 @@ class Side(Form):
 class Reclaimed(Form):
     """Which advance came back; asked only where several are owed."""
 
-    contract = RadioField(_l("到账的是哪一笔"), [chosen()], coerce=int)
+    contract = RadioField(_l("到账的款项"), [chosen()], coerce=int)
 
 
 class Mend(Form):
     """A defect for another firm."""
 
-    defect = SelectField(_l("哪一件"), [chosen()], coerce=int)
-    firm = SelectField(_l("交给哪一家"), [chosen()], coerce=int)
-    amount = MoneyField(_l("费用最多多少"), [required()], description=_l("从质保金支付，按实际发票结算。"))
+    defect = SelectField(_l("缺陷"), [chosen()], coerce=int)
+    firm = SelectField(_l("由哪家单位代修"), [chosen()], coerce=int)
+    amount = MoneyField(_l("费用上限"), [required()], description=_l("从质保金支付，按实际发票结算。"))
     reason = TextAreaField(
         _l("理由"),
         [required(), at_most(1000)],

@@ -117,7 +117,7 @@ def dispute(code: str) -> Any:
         title=_("对决算草案有不同意见"),
         states=("settling",),
         lede=_("写明哪里不对、应该是多少。街道逐条答复；没有争议的款照样付。"),
-        label=_("提交，并公开"),
+        label=_("提交并公开"),
         back=_account(code),
     )
 
@@ -143,7 +143,7 @@ def answer_account(code: str) -> Any:
         title=_("答复对决算的不同意见"),
         states=("settling",),
         template="execution/account_points.html",
-        label=_("答复，并公开"),
+        label=_("答复并公开"),
         back=_account(code),
         points=points,
         abouts=rules.POINTS,
@@ -163,7 +163,7 @@ def insist(code: str) -> Any:
         title=_("不接受街道的答复"),
         states=("settling",),
         lede=_("由没有经手过这个项目的人召集双方商定，或者裁定。"),
-        label=_("提交，并公开"),
+        label=_("提交并公开"),
         back=_account(code),
     )
 
@@ -188,7 +188,7 @@ def decide(code: str) -> Any:
         title=_("裁定决算的分歧"),
         states=("settling",),
         template="execution/account_points.html",
-        label=_("了结，并公开"),
+        label=_("了结并公开"),
         back=_account(code),
         points=points,
         insisted=draft.insisted_told if draft else "",
@@ -210,6 +210,6 @@ def waive_penalty(code: str) -> Any:
         ),
         title=_("减免逾期违约金"),
         lede=_("违约金按合同自动计算。确有理由的可以减免，理由公开，并告知议事会成员。"),
-        label=_("减免，并公开"),
+        label=_("减免并公开"),
         back=_account(code),
     )

@@ -180,7 +180,7 @@ class TestPledges:
         assert "已全部到账" in page
         project = client.get(f"/projects/{works.code}").get_data(as_text=True)
         assert "居民和单位出资" in project
-        assert "钱从哪里来" in project
+        assert "资金来源" in project
 
 
 @pytest.mark.founded

@@ -45,7 +45,7 @@ def test_whoever_recorded_it_sees_it_wait_and_hears_that_it_was_sent_back(
 def test_a_pledge_falls_in_public_with_its_reason(works: Works, client: Client) -> None:
     works.born()
     people = Pressing(client).as_("worker1")
-    form = people.follow(f"/projects/{works.code}", "钱从哪里来", "登记出资约定")
+    form = people.follow(f"/projects/{works.code}", "资金来源", "登记出资约定")
     page = people.send(form, party="organisation", name="莲花药店", amount="2000", document="莲社出资1号")
     page = people.send(people.follow(page, "撤销约定"), reason="药店搬走了")
     assert "撤销的理由药店搬走了" in page.text

@@ -131,7 +131,7 @@ def test_a_letter_sent_in_its_earlier_words_still_reads_in_english(works: Works)
     with act() as now:
         inbox.send([works.as_("admin").id], say(words, title="座椅", holder="财务"), "/", now)
     page = Visits(works.app, works.clock).browser("admin").get("/letters", headers={"Accept-Language": "en"})
-    assert "Everybody in that office" in page.text
+    assert "Everyone in that role" in page.text
 
 
 @pytest.mark.parametrize("login", [COAUTHOR, THEIR_HOUSEMATE])

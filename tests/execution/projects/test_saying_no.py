@@ -51,7 +51,7 @@ def test_the_firm_hears_what_became_of_its_variations_and_its_work(works: Works,
     assert "查验不合格，退回" in people.send(form, passed="no", text="少一张。").text
     form = people.as_("contractor1").follow(base, "提出变更")
     unsaid = people.send(form, status=422, direction="more", days="5", reason="加扶手，多三百元").text
-    assert "请在下面填变化多少" in unsaid
+    assert "请在下面填变化金额" in unsaid
     people.send(form, direction="more", amount="100", reason="加扶手")
     people.send(people.as_("officer").follow(base, "确认变更", "不确认"), reason="报价里已经有")
     assert "报价里已经有" in published("project.variation_ended")[0]

@@ -90,5 +90,5 @@ def refuse_refund_account(code: str, number: int) -> Any:
         queries.live_accounts(pledge=pledge.id).get("entered"),
         url_for("bank.check_refund_account", code=code, number=number),
         lede=_("这个账户不会用来退款。请登记账户的工作人员照出资协议重新填写。"),
-        above=(_("钱从哪里来"), url_for("funds.sources", code=code)),
+        above=(_("资金来源"), url_for("funds.sources", code=code)),
     )

@@ -156,5 +156,5 @@ def _waiting(
     if named is not None:
         sums = {"ledger": Money(abs(named.amount.fen)), "bank": Money(abs(line.amount.fen))}
         words = _("%(what)s，账上记的是%(ledger)s，银行是%(bank)s", what=movement(named), **sums)
-        return _("金额不一样"), "action", words, ""
+        return _("金额不一致"), "action", words, ""
     return _("账上没有"), "held", "", ""

@@ -60,7 +60,7 @@ def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime]
         url_for("funds.sources", code=code),
         trail=[
             (_title(project), f"/projects/{code}"),
-            (_("钱从哪里来"), url_for("funds.sources", code=code)),
+            (_("资金来源"), url_for("funds.sources", code=code)),
         ],
         **words,
     )

@@ -72,7 +72,7 @@ def statement_pdf(place: str, year: int) -> Any:
 
 def _document(read: dict[str, Any], year: int) -> Document:
     made: Statement = read["made"]
-    sums, total = [(_("怎样"), "text"), (_("金额"), "money")], (_("合计"), received(made))
+    sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(made))
     columns = [
         (_("项目"), "text"),
         (_("公共资金"), "money"),
@@ -97,10 +97,10 @@ def _document(read: dict[str, Any], year: int) -> Document:
     pieces = [
         paper.lead(where(made, year)),
         paper.facts([(_("截至"), day(at)), (_("公开记录"), said)]),
-        paper.table(_("收到的钱"), sums, [*came_in(made), total]),
-        paper.table(_("这些钱现在在哪里"), sums, [*used(made), total]),
+        paper.table(_("收入来源"), sums, [*came_in(made), total]),
+        paper.table(_("资金现状"), sums, [*used(made), total]),
         *([paper.table(_("每个项目用了多少"), columns, rows)] if rows else []),
-        paper.table(_("全年按事由合计"), [sums[0], (_("从哪里到哪里"), "text"), sums[1]], acts),
+        paper.table(_("全年按事由合计"), [sums[0], (_("转出和转入科目"), "text"), sums[1]], acts),
         paper.signatures([_("财务"), _("区专员"), _("日期")]),
     ]
     title = _("%(year)d年资金决算", year=year) if closed else _("%(year)d年到现在为止的账", year=year)
