@@ -109,7 +109,7 @@ def fill_in_a_visit(page: Page) -> None:
 
 
 def send(page: Page) -> None:
-    page.get_by_role("button", name="下一步：看看要公开什么").click()
+    page.get_by_role("button", name="下一步：预览将公开的内容").click()
     page.get_by_role("button", name="发送并公开").click()
 
 
@@ -127,7 +127,7 @@ def test_a_visit_without_a_connection_arrives_once(works: Watched, phone: Page, 
     phone.wait_for_url("**/visit")
     line.cut()
     fill_in_a_visit(phone)
-    phone.get_by_role("button", name="下一步：看看要公开什么").click()
+    phone.get_by_role("button", name="下一步：预览将公开的内容").click()
     phone.wait_for_selector("[data-shown] img")
     shown = phone.locator("[data-shown]").inner_text()
     assert "1项看过，1项不符合，照片2张" in shown
@@ -146,7 +146,7 @@ def test_a_visit_without_a_connection_arrives_once(works: Watched, phone: Page, 
         said(tab, "已经收到")
     assert kept(works) == [("围挡倒了一段", 1, 2)]
     assert db.session.scalar(db.select(db.func.count()).select_from(File)) == 2
-    tabs[0].get_by_role("link", name="去看看").click()
+    tabs[0].get_by_role("link", name="查看", exact=True).click()
     assert "看到1项不符合" in tabs[0].inner_text("main")
 
 
@@ -188,7 +188,7 @@ def test_what_comes_too_late_stays_on_the_phone_and_becomes_a_visit(
         other, one = works.as_(works.seated()[1]), projects.milestone(works.project.id, 1)
         milestone_actions.inspect(other, works.project, one, True, "", now)
     line.restore()
-    said(phone, "没有收下")
+    said(phone, "提交失败")
     phone.get_by_role("button", name="改记成一次现场查看").click()
     phone.wait_for_url("**/visit#*")
     phone.wait_for_selector(".photo img")
@@ -241,7 +241,7 @@ def test_a_photo_that_a_slow_phone_still_works_on_is_shown_before_it_is_sent(
     phone.fill("[name=text]", "围挡倒了一段")
     phone.set_input_files("[name=photo1]", {"name": "a.jpg", "mimeType": "image/jpeg", "buffer": picture()})
     phone.fill("[name=alt1]", "倒下的围挡")
-    phone.get_by_role("button", name="下一步：看看要公开什么").click()
+    phone.get_by_role("button", name="下一步：预览将公开的内容").click()
     phone.wait_for_function("() => window.done")
     phone.evaluate("done()")
     phone.get_by_role("button", name="发送并公开").wait_for()
@@ -284,10 +284,10 @@ def test_whose_seat_is_gone_reads_why(works: Watched, phone: Page, line: Line) -
     with act() as now:
         seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
     line.restore()
-    said(phone, "没有收下")
+    said(phone, "提交失败")
     assert "不由您的角色办理" in phone.inner_text("[data-waiting]")
     phone.get_by_role("button", name="删除").click()
-    phone.get_by_role("button", name="确定删除，不留底").click()
+    phone.get_by_role("button", name="确定永久删除").click()
     phone.wait_for_function("() => document.querySelector('[data-waiting]').hidden")
 
 
@@ -305,7 +305,7 @@ def test_the_phones_pages_are_accessible_and_narrow(works: Watched, phone: Page,
         assert phone.evaluate("document.documentElement.scrollWidth") <= 320, address
     phone.goto(f"{here}/visit")
     fill_in_a_visit(phone)
-    phone.get_by_role("button", name="下一步：看看要公开什么").click()
+    phone.get_by_role("button", name="下一步：预览将公开的内容").click()
     phone.wait_for_selector("[data-shown] img")
     assert axe.violations(phone) == []
     line.cut()

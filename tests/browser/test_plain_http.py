@@ -56,7 +56,7 @@ def test_the_list_of_tasks_promises_nothing_that_the_phone_cannot_keep(phone: Pa
     phone.press("[name=password]", "Enter")
     phone.wait_for_url("**/supervise")
     phone.evaluate("import('/supervise/tasks.js').then(() => {})")  # it has run to its end
-    assert phone.get_by_text("现在没有网络").is_hidden()
+    assert phone.get_by_text("当前没有网络").is_hidden()
     assert phone.get_by_role("link", name="待办和其他栏目").is_visible()
     phone.evaluate("dispatchEvent(new Event('offline'))")
     assert phone.get_by_text("内容先存在这部手机里").is_hidden()

@@ -77,7 +77,7 @@ class ReadForm(Form):
     """Why hidden words are looked at."""
 
     reason = TextAreaField(
-        _l("为什么要看"),
+        _l("查看理由"),
         [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
         id="read-reason",
         description=_l("会留下记录，看过几次也会公开。"),

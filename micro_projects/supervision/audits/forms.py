@@ -21,7 +21,7 @@ from micro_projects.web.numbers import LARGEST
 class Open(Form):
     """Scope and term, public before anything is looked at."""
 
-    place = SelectField(_l("审计哪里"), [chosen()], choices=[])
+    place = SelectField(_l("审计对象"), [chosen()], choices=[])
     title = StringField(_l("审计名称"), [required(), at_most(80)])
     questions = TextAreaField(
         _l("要回答的问题"),
@@ -51,12 +51,12 @@ class Sample(Form):
     """What is drawn from, and how much."""
 
     what = RadioField(
-        _l("从哪一类里抽"),
+        _l("抽样类别"),
         [chosen()],
         choices=[SelectChoice(key, _l(of.name)) for key, of in POPULATIONS.items()],
     )
     size = IntegerField(
-        _l("抽几件"),
+        _l("抽样数量"),
         [InputRequired(_l("请填写件数。")), NumberRange(1, LARGEST, _l("请填1以上的整数。"))],
         render_kw={"inputmode": "numeric"},
     )
@@ -66,9 +66,7 @@ class Paper(Form):
     """A working paper at large."""
 
     title = StringField(_l("标题"), [required(), at_most(120)])
-    text = TextAreaField(
-        _l("看了什么，看到什么"), [required(), at_most(10_000)], description=_l("底稿不公开。")
-    )
+    text = TextAreaField(_l("检查内容和发现"), [required(), at_most(10_000)], description=_l("底稿不公开。"))
     document = UploadField(_l("附件"))
 
 
@@ -109,13 +107,13 @@ class Report(Form):
 class End(Form):
     """Why an audit ends without a report."""
 
-    reason = TextAreaField(_l("为什么终止"), [required(), at_most(1000), public], description=_l("会公开。"))
+    reason = TextAreaField(_l("终止原因"), [required(), at_most(1000), public], description=_l("会公开。"))
 
 
 class SetFollowUp(Form):
     """When to look again."""
 
-    due = DateField(_l("哪天再查"), [required(_l("请填写日期。"))])
+    due = DateField(_l("后续检查日期"), [required(_l("请填写日期。"))])
 
 
 class Look(Form):
@@ -156,7 +154,7 @@ class Unmask(Form):
     """Why a mask is lifted."""
 
     reason = StringField(
-        _l("为什么要看"),
+        _l("查看理由"),
         [required(_l("请写明与哪项审计有关。")), at_most(300)],
         description=_l("每次查看都记入操作日志，次数对外公布。"),
     )

@@ -34,7 +34,7 @@ class Written(Answer):
     """The same, entered by a worker for somebody."""
 
     who = StringField(
-        _l("谁的回答"),
+        _l("回答人"),
         [required(), at_most(80)],
         description=_l("问卷右上角的编号；没有问卷的，填居民的证件号码、手机号或名册编号。"),
         filters=[narrow],

@@ -32,7 +32,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
     """Its entry, once it is settled."""
     if project.state not in closing.SETTLED:
         return []
-    return [(_("在资料库里：单价、经验、照着再提一个"), url_for("library.past", code=project.code))]
+    return [(_("在资料库里：单价、经验、参照提案"), url_for("library.past", code=project.code))]
 
 
 ANSWERS = {

@@ -43,7 +43,7 @@ class PrepareLot(Form):
         ),
     )
     number_due_at = DateTimeLocalField(
-        _l("什么时候起录入"),
+        _l("开始录入时间"),
         [required(_l("请填写日期和时间。"))],
         format=["%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"],
         description=_l("填号码产生之后的时间；到时由两个人各录一遍。"),
@@ -53,16 +53,16 @@ class PrepareLot(Form):
 class Visit(Form):
     """What was seen, by check-list, words and up to three photos."""
 
-    visited_on = DateField(_l("哪天去看的"), [required(_l("请填写日期。"))])
+    visited_on = DateField(_l("查看日期"), [required(_l("请填写日期。"))])
     text = TextAreaField(
         _l("看到的情况"), [at_most(3000), public], description=_l("有不符合的，写清楚在哪里、是什么样。")
     )
     photo1 = PhotoField(_l("照片一"))
-    alt1 = AltField(_l("照片一拍的是什么"), of="photo1")
+    alt1 = AltField(_l("照片一说明"), of="photo1")
     photo2 = PhotoField(_l("照片二"))
-    alt2 = AltField(_l("照片二拍的是什么"), of="photo2")
+    alt2 = AltField(_l("照片二说明"), of="photo2")
     photo3 = PhotoField(_l("照片三"))
-    alt3 = AltField(_l("照片三拍的是什么"), of="photo3")
+    alt3 = AltField(_l("照片三说明"), of="photo3")
 
     def found(self) -> dict[str, str]:
         """The check-list as ticked."""
@@ -115,9 +115,9 @@ class Report(Form):
 class Raise(Form):
     """A finding."""
 
-    severity = RadioField(_l("有多严重"), [chosen()], choices=[])
+    severity = RadioField(_l("严重程度"), [chosen()], choices=[])
     text = TextAreaField(
-        _l("发现了什么"),
+        _l("发现的问题"),
         [required(), at_most(3000), public],
         description=_l("写清楚在哪里、什么时候、是什么样，希望怎样改。会公开，请不要写别人的姓名和电话。"),
     )
@@ -176,7 +176,7 @@ class Review(Form):
 class Drop(Form):
     """Taking a finding back."""
 
-    text = TextAreaField(_l("为什么撤回"), [required(), at_most(1000), public], description=_l("会公开。"))
+    text = TextAreaField(_l("撤回原因"), [required(), at_most(1000), public], description=_l("会公开。"))
 
 
 def local(value: datetime, zone: Any) -> datetime:

@@ -62,7 +62,7 @@ def test_without_a_connection(here: Neighbourhood, page: Page) -> None:
     page.context.set_offline(True)
     page.get_by_role("link", name="垃圾堆放").click()
     page.fill("[name=text]", "已经清走")
-    page.get_by_role("button", name="下一步：看看要公开什么").click()
+    page.get_by_role("button", name="下一步：预览将公开的内容").click()
     page.get_by_role("button", name="发送并公开").click()
     page.get_by_text("等有网络时自动发出").wait_for()
     page.context.set_offline(False)

@@ -117,7 +117,7 @@ def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, cl
     works.drawn()
     works.pass_days(10)
     signed_in(client, "auditor")
-    assert "这一页不是全部" not in text(client.get("/audit"))
+    assert "本页只列出部分结果" not in text(client.get("/audit"))
     monkeypatch.setattr(flag_rules, "MOST", 1)
 
     def offered(address: str) -> list[str]:

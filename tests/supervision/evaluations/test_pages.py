@@ -88,7 +88,7 @@ def test_two_taps_on_the_web_and_a_worker_for_the_others(works: Works, client: C
     works.pass_days(8)
     late = text(client, f"{base}/evaluation/enter")
     assert "已经截止" in late
-    assert "记下" not in late
+    assert "保存并" not in late
 
 
 def test_what_a_worker_notes_is_noted_of_the_resident_on_the_page(works: Works) -> None:

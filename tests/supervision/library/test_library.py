@@ -140,9 +140,9 @@ def test_the_guidance_repeats_the_number_as_it_was_typed(works: Works, client: C
 
 
 def test_who_is_on_no_roll_is_not_asked_to_sign_in_again(works: Works, client: Client) -> None:
-    assert "登录后照着写" in text(client, f"/library/{works.code}")
+    assert "登录后以此为模板起草" in text(client, f"/library/{works.code}")
     sign_in(client, "finance")
-    assert "照着写" not in text(client, f"/library/{works.code}")
+    assert "以此为模板起草" not in text(client, f"/library/{works.code}")
 
 
 def test_work_done_before_its_planned_start_took_no_days_below_zero(works: Works, client: Client) -> None:

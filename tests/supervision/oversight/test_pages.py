@@ -70,7 +70,7 @@ def test_a_resident_puts_themselves_forward_and_changes_their_mind(works: Watche
     again = client.post(address, data={"declared": "y"})
     assert again.status_code == 409
     assert client.post(f"{address}/withdraw").status_code == 303
-    assert "我报名" in text(client.get(address))
+    assert "我要报名" in text(client.get(address))
 
 
 def test_the_author_reads_why_not_and_is_refused(works: Watched, client) -> None:
@@ -303,13 +303,13 @@ def test_every_page_reads_in_english(works: Watched, client) -> None:
     chinese = re.compile("[\u4e00-\u9fff]{4,}")
     for address, said in (
         (f"/projects/{works.code}/oversight", "Who supervises"),
-        (f"/projects/{works.code}/supervise", "What to do"),
+        (f"/projects/{works.code}/supervise", "What supervisors do"),
         (f"/supervise/{works.code}/visit", "Look at these six points"),
         ("/supervise", "Supervision tasks today"),
-        (f"/projects/{works.code}/supervise/guide", "What a resident supervisor needs to know"),
-        (f"/findings/{finding.code}", "Your second look"),
-        (f"/findings/new/project/{works.code}", "What was found"),
-        ("/c/FT-LH/oversight", "How often auditors looked"),
+        (f"/projects/{works.code}/supervise/guide", "Guide for resident supervisors"),
+        (f"/findings/{finding.code}", "Your review"),
+        (f"/findings/new/project/{works.code}", "Problems found"),
+        ("/c/FT-LH/oversight", "How often auditors viewed"),
         ("/letters", "unread"),
     ):
         page = text(client.get(address))

@@ -76,7 +76,7 @@ def test_a_visit_sent_twice_is_there_once_and_answered_alike(watched: Watched, c
     assert (visit.photos, visit.wrong, visit.inspection.text) == (1, 1, "座椅已装好两张")
     assert len(list(storage.tokens())) == 1
     page = text(client.get(first.json["url"]))
-    assert "手机的钟" in page
+    assert "手机时间" in page
     kept = db.session.get_one(PhoneEntry, KEY)
     assert (kept.at - kept.written_at).total_seconds() == pytest.approx(3600, abs=1)
 

@@ -81,7 +81,7 @@ def test_after_the_project_s_end_affairs_review_and_the_retention_goes_back(
     works.pass_days(400)
     visits, at = Visits(works.app, works.clock), f"/findings/{code}"
     assert "应由居务监督委员会办理" in visits.sees("", at)
-    assert "您来复查" not in visits.sees("auditor", at)
+    assert "请您复查" not in visits.sees("auditor", at)
     assert code in visits.sees("affairs", "/desk")
     assert "已经了结" in visits.presses("affairs", at, "/review", outcome="close").text
     works.requested("retention", 300)
@@ -110,7 +110,7 @@ def test_a_successor_in_the_office_reviews_but_never_their_own_answer(works: Wat
                 works.as_("admin"), works.founded.community, person, "affairs", works.today(), None, now
             )
     at = f"/findings/{code}"
-    assert "您来复查" not in visits.presses("worker1", at, "/answer", text="已经补齐").text
+    assert "请您复查" not in visits.presses("worker1", at, "/answer", text="已经补齐").text
     visits.sends("worker1", f"{at}/review", 403, outcome="close")
     assert [who for who in ("worker1", "resident30", "auditor") if code in visits.sees(who, "/desk")] == [
         "resident30"

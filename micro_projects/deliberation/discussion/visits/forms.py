@@ -85,11 +85,11 @@ class ReportForm(Form):
         description=_l("现场是什么样，和提案说的一样不一样，有什么要改。"),
     )
     photo1 = PhotoField(_l("照片一"))
-    alt1 = AltField(_l("照片一拍的是什么"), of="photo1")
+    alt1 = AltField(_l("照片一说明"), of="photo1")
     photo2 = PhotoField(_l("照片二"))
-    alt2 = AltField(_l("照片二拍的是什么"), of="photo2")
+    alt2 = AltField(_l("照片二说明"), of="photo2")
     photo3 = PhotoField(_l("照片三"))
-    alt3 = AltField(_l("照片三拍的是什么"), of="photo3")
+    alt3 = AltField(_l("照片三说明"), of="photo3")
 
     def __init__(self, *args: Any, coming: Mapping[int, str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -90,7 +90,7 @@ def _visit(about: Own) -> Task:
         url_for("oversight.phone_visit", code=about.code),
         about.title,
         about.location,
-        _("带手机，照清单看六样，拍一两张照片。"),
+        _("带手机，照清单查看六项，拍一两张照片。"),
         midnight(last, ZONE, rules.VISIT_DAYS + 1),
         False,
         True,
