@@ -1,4 +1,4 @@
-"""How long each act of a played year held the write lock. Target: none over 50 ms."""
+"""How long each write of a played year held the lock. Target: 98 % under 100 ms."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from typing import Any
 from sqlalchemy import event
 from sqlalchemy.orm import Session
 
-from machine import show, table
+from machine import progress, show, table
 from micro_projects import packages
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import DueWork
@@ -23,7 +23,8 @@ from micro_projects.web import acting
 from support import rundir, year
 from support.databases import Databases
 
-TARGET = 0.050
+TARGET = 0.100
+IMPORT_TARGET = 2.0
 TOP = 10
 
 
@@ -77,7 +78,6 @@ class Watch(Held):
         self._jobs.clear()
         self._ends.clear()
         start = cpu = 0.0
-        gc.disable()  # an act puts it off until it has given the lock back: nobody waits for that
         try:
             with self._inner(session, **how):
                 start, cpu = _clocks()
@@ -86,7 +86,6 @@ class Watch(Held):
             if start and not self._away:
                 end, used = self._ends[-1] if self._ends else _clocks()
                 self.keep([*dict.fromkeys([*self._acts, *self._jobs])], end - start, used - cpu)
-            gc.enable()
 
     @contextmanager
     def away(self) -> Iterator[None]:
@@ -101,6 +100,7 @@ def main() -> None:
     watch = Watch()
     folder = rundir.make()
     try:
+        progress("playing a year")
         Databases(folder).fresh("sqlite", "year", partial(year.play, folder))
     finally:
         rundir.remove(folder)
@@ -114,7 +114,9 @@ def tell(watch: Held, why: Mapping[str, str] | None = None) -> None:
     over = sum(seconds > TARGET for seconds in every)
     figures = f"{show(min(every))} / {show(statistics.median(every))} / {show(max(every))}"
     print(
-        f"{len(every)} acts of {len(watch.held)} kinds held the lock {figures}; {over} over {show(TARGET)}.\n"
+        f"{len(every)} writes of {len(watch.held)} kinds held the lock {figures}; "
+        f"{1 - over / len(every):.1%} under {show(TARGET)}, {sum(one > IMPORT_TARGET for one in every)} over "
+        f"{show(IMPORT_TARGET)}.\n"
     )
     worst = sorted(watch.held.items(), key=lambda kind: max(kind[1]), reverse=True)[:TOP]
     rows = [

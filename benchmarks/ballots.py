@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 import http.client
 import os
 import socket
@@ -20,7 +21,7 @@ import httpx
 from flask import Flask, Response, request
 from sqlalchemy import text
 
-from machine import durable_write, percentile, show, table
+from machine import durable_write, percentile, progress, show, table
 from micro_projects.demo.visitor import Visitor
 from micro_projects.extensions import create_engine
 from support import ballot, postgres, rundir
@@ -135,7 +136,7 @@ def voters(served: Served) -> list[Request]:
 
 @contextmanager
 def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
-    """The bare endpoint under gunicorn, with workers, threads and cores as `serve` has them."""
+    """The bare endpoint under gunicorn, with workers and threads as `serve` has them."""
     from micro_projects.serving import threads
 
     engine = create_engine(url)
@@ -158,7 +159,6 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
                 sys.executable,
                 *command,
                 "--log-level=warning",
-                "-cpython:micro_projects.cores",
                 "ballots:bare()",
             ],
             env=os.environ | {"BARE_URL": url},
@@ -185,6 +185,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
 def compare(kind: str, workers: int, turn: float, databases: Databases, folder: Path) -> list[list[object]]:
     """Ours and the bare endpoint by turns, on one database server and one disk."""
     home = folder / f"home-{kind}-{workers}"
+    progress(f"{kind}, {workers} workers: preparing an open vote")
     home.mkdir()
     url = ballot.url(databases, kind, folder, home)
     environment = {
@@ -198,11 +199,13 @@ def compare(kind: str, workers: int, turn: float, databases: Databases, folder: 
     served.start()
     try:
         with bare_server(databases.bare(kind), workers, folder / f"bare-{kind}.log") as address:
+            progress("signing the voters in")
             cast = voters(served)
             insert: list[Request] = [("/insert", urlencode({"body": body}), FORM) for _, body, _ in cast]
             load(served.address, cast, Course(), 1)  # warm-up, not counted
             load(address, insert, Course(), 1)
-            for _ in range(TURNS):
+            for number in range(1, TURNS + 1):
+                progress(f"turn {number} of {TURNS}")
                 load(served.address, cast, ours, turn)
                 load(address, insert, theirs, turn)
     finally:
@@ -217,7 +220,11 @@ def compare(kind: str, workers: int, turn: float, databases: Databases, folder: 
 def main() -> None:
     """SQLite, then PostgreSQL where its binaries are; both durable, on the disk of the temporary folder."""
     postgres.SPEED.update(DURABLE)
-    turn = (float(sys.argv[1]) if len(sys.argv) > 1 else SECONDS) / TURNS
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("seconds", nargs="?", type=float, default=SECONDS, help="load on each server, in all")
+    parser.add_argument("--workers", type=int, nargs="+", default=WORKERS)
+    options = parser.parse_args()
+    turn = options.seconds / TURNS
     folder = rundir.make(on_disk=True)
     try:
         kinds = [kind for kind in KINDS if kind == "sqlite" or postgres.binaries()]
@@ -225,7 +232,7 @@ def main() -> None:
         rows = [
             row
             for kind in kinds
-            for workers in WORKERS
+            for workers in options.workers
             for row in compare(kind, workers, turn, databases, folder)
         ]
         print(

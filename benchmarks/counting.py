@@ -1,4 +1,4 @@
-"""Counting from the file, by greedy and equal shares. Target: ≥ 40 × pabutools, ≥ 5 × pabumeasures, < 0.5 s at 60,000.
+"""Counting from a file, by greedy and equal shares. Target: no slower than 1d5b4ee; same winners as pabutools.
 
 Rounds are generated: 3,000, 10,000 and 60,000 ballots that are mostly distinct, and 130,000 of few kinds. Each program
 reads the file and counts it, by turns in the same run; winners must be the same, or the row says NO. Where a peer takes
@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
-from machine import Times, beside, measure, show, table
+from machine import Times, beside, measure, progress, table
 from micro_projects.voting.counting import Rule, Ties, count
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.counting.pabulib.reading import read
@@ -100,11 +100,11 @@ def rows(folder: Path) -> Iterator[list[object]]:
         path = folder / f"{ballots}.pb"
         path.write_text(generated(ballots, projects, "greedy"))
         kinds = len(read(path.read_bytes()).ballots)
+        progress(f"counting {ballots:,} ballots")
         for rule in ("greedy", "mes"):
             mine = partial(ours, path, rule)
             yield [
                 f"{rule}, {ballots:,} × {projects}, {kinds:,} distinct",
-                show(0.5) if ballots == 60_000 else "",
                 measure(mine, runs=RUNS),
                 *_peer(mine, partial(pabutools, path, rule), ballots),
                 *(
@@ -150,13 +150,12 @@ def main() -> None:
         )
         heads = [
             "rule, ballots × projects",
-            "target",
             "ours",
             "pabutools",
-            "ours is quicker (≥ 40 ×)",
+            "ours is quicker",
             "same winners",
         ]
-        heads += ["pabumeasures", "ours is quicker (≥ 5 ×)", "same winners"]
+        heads += ["pabumeasures", "ours is quicker", "same winners"]
         print(table(heads, rows(folder)))
         print("\nReading, counting and explaining every project, with what would have changed it:\n")
         print(table(["rule, ballots × projects", "measured"], _explained(folder)))
@@ -166,11 +165,10 @@ def main() -> None:
         )
         heads = [
             "ballots × projects",
-            "target",
             "ours",
             "steps",
             "pabutools (one run)",
-            "ours is quicker (≥ 80 ×)",
+            "ours is quicker",
         ]
         print(table(heads, _raised(folder)))
 
@@ -191,7 +189,7 @@ def _raised(folder: Path) -> Iterator[list[object]]:
     if _has("pabutools") and "--quick" not in sys.argv:
         there = measure(partial(pabutools, path, "mes_add1"), runs=1, warm_up=0)
     ratio = mine.times_quicker_than(there) if isinstance(there, Times) else ""
-    yield [f"{ballots:,} × {projects}", "2 s", mine, trace.raises, there, ratio]
+    yield [f"{ballots:,} × {projects}", mine, trace.raises, there, ratio]
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""A district beside one community alone: sizes, pages, a tick, doctor, back-up, restore. Target: no page grows.
+"""A district beside one community: sizes, pages, a tick, doctor, backup. Target: constant statements per page.
 
 `make bench ONLY="district 100"` measures the whole district: 1.5 million people, 20,000 proposals, 300,000 ballots and
 2,000 projects. It needs 30 GB of disk. Without a number it is a tenth of that. Where PostgreSQL is installed the
@@ -26,7 +26,7 @@ from flask import Flask
 from flask.testing import FlaskClient
 from pages import READER, application
 
-from machine import measure, show, table
+from machine import measure, progress, show, table
 from micro_projects import doctor, keeping, to_postgresql
 from micro_projects.clockwork import tick
 from micro_projects.community.people.roll import search
@@ -248,11 +248,14 @@ def measured(databases: Databases, folder: Path, size: Size) -> Iterator[dict[st
     """Everything about a district of one size: on SQLite; of many communities on PostgreSQL too."""
     with tempfile.TemporaryDirectory(prefix="micro-projects-district-") as disk:
         home, start = Path(disk), time.process_time()
+        progress(f"filling {size.communities} communities")
         fill(databases, folder, home, size)
         found = {"CPU to fill it": show(time.process_time() - start), **dict(sizes(home))}
         at, url = ballot.opened(folder), f"sqlite:///{home / DATABASE}"
+        progress("measuring on SQLite")
         yield found | used(url, home, at, f"sqlite:///{home / 'again' / DATABASE}")
         if size.communities > 1 and postgres.binaries():
+            progress("measuring on PostgreSQL")
             yield on_postgresql(home, at)
 
 

@@ -1,4 +1,4 @@
-"""An evidence bundle of a cycle of 10,000 entries: time, size, memory. Target: its first byte within 1 s."""
+"""An evidence bundle for a cycle of 10,000 entries: time, size and memory."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from flask import Flask
 from founded import Founded, founded_application
 
-from machine import show, table
+from machine import progress, show, table
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
@@ -40,9 +40,11 @@ def measured(founded: Founded) -> None:
     """All figures, as a table."""
     app = founded.app
     with app.app_context():
+        progress("filling the log")
         fill(app, SIZE)
         sign_due(app)
         db.session.rollback()
+        progress("building the bundle")
         about = queries.scope("FT-LH/2026")
         heads = queries.heads(about)
         began, first, size = time.perf_counter(), 0.0, 0
@@ -55,13 +57,13 @@ def measured(founded: Founded) -> None:
         whole = time.perf_counter() - began
     memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
     rows: list[list[object]] = [
-        [f"bundle of {SIZE:,} entries, whole", "–", show(whole)],
-        ["until its first byte", "1 s", show(first)],
-        ["longest pause between two pieces", "–", show(longest)],
-        ["size", "–", f"{size / 1e6:.1f} MB"],
-        ["memory of the process at most, filling included", "–", f"{memory:.0f} MB"],
+        [f"bundle of {SIZE:,} entries, whole", show(whole)],
+        ["until its first byte", show(first)],
+        ["longest pause between two pieces", show(longest)],
+        ["size", f"{size / 1e6:.1f} MB"],
+        ["memory of the process at most, filling included", f"{memory:.0f} MB"],
     ]
-    print(table(["what", "target", "measured"], rows))
+    print(table(["what", "measured"], rows))
 
 
 def fill(app: Flask, size: int) -> None:

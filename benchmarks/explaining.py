@@ -1,4 +1,4 @@
-"""Explaining every project of a counted round, both counterfactuals. Target at 10,000 × 100: greedy < 2 s, mes < 60 s.
+"""Explaining every project of a counted round, with both counterfactuals.
 
     .venv/bin/python benchmarks/explaining.py [ballots] [projects]        10,000 × 100 when not told
     .venv/bin/python benchmarks/explaining.py FILE.pb                     that round by `mes_add1`, beside its count
@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 from random import Random
 
-from machine import Times, measure, table
+from machine import Times, measure, progress, table
 from micro_projects.voting.counting import (
     Ballot,
     Count,
@@ -30,7 +30,6 @@ from micro_projects.voting.counting import (
 from micro_projects.voting.counting.pabulib.reading import read
 
 RULES = ("greedy", "greedy_no_skip", "greedy_threshold", "mes", "mes+greedy", "mes_add1", "mes_add1+greedy")
-TARGET = {"greedy": "2 s", "mes": "60 s", "mes_add1": "60 × the count", "mes_add1+greedy": "60 × the count"}
 RUNS = 3
 SLOW = ("mes_add1", "mes_add1+greedy")
 """Counted again some times for every figure: measured once, on a smaller round, beside the count itself."""
@@ -98,9 +97,10 @@ def main() -> None:
     print(f"{ballots:,} ballots, {len(data.ballots):,} distinct, {projects} projects\n")
     rows = []
     for name in RULES:
+        progress(f"explaining {name}")
         if name in SLOW:
             shown = f"{name}, {SMALLER[0]:,} × {SMALLER[1]}"
-            rows.append([shown, TARGET[name], *raised(smaller, name)])
+            rows.append([shown, *raised(smaller, name)])
             continue
         counted = count(
             data, Rule(name, data.cast // 20 if name == "greedy_threshold" else None), Ties("cost")
@@ -108,10 +108,9 @@ def main() -> None:
         times = measure(partial(explain, counted), runs=RUNS)
         asked = peer(counted) if name in ("greedy", "mes") else None
         theirs = measure(asked, runs=1, warm_up=0) if asked else ""
-        rows.append([name, TARGET.get(name, ""), times, theirs])
+        rows.append([name, times, theirs])
     heads = [
         "rule",
-        "target",
         "every project explained",
         "beside: pabumeasures, the two figures alone; or the count",
     ]

@@ -1,4 +1,4 @@
-"""Groups of opinion among 2,000 people over 200 statements. Target: under 2 s."""
+"""Opinion groups among 2,000 people over 200 statements."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 import numpy as np
 
-from machine import beside, measure, table
+from machine import beside, measure, progress, table
 from micro_projects.deliberation.viewpoints.groups import grouping, results
 from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
@@ -41,16 +41,17 @@ def by_scikit_learn(matrix: Any) -> None:
 def main() -> None:
     """Time it, beside scikit-learn where that is installed."""
     matrix = answers()
+    progress("grouping")
     whole = measure(lambda: results.figure(matrix, range(1, STATEMENTS + 1)), runs=3, warm_up=1)
-    rows = [[f"{PEOPLE:,} × {STATEMENTS}: groups, counts, what they stand for", "2 s", whole]]
+    rows = [[f"{PEOPLE:,} × {STATEMENTS}: groups, counts, what they stand for", whole]]
     if find_spec("sklearn"):
         ours, theirs = beside(
             lambda: grouping.find(matrix), lambda: by_scikit_learn(matrix), runs=1, warm_up=0
         )
-        rows += [["groups alone", "", ours], ["the same by scikit-learn", "", theirs]]
+        rows += [["groups alone", ours], ["the same by scikit-learn", theirs]]
     else:
-        rows.append(["scikit-learn", "", "not installed"])
-    print(table(["what", "target", "measured"], rows))
+        rows.append(["scikit-learn", "not installed"])
+    print(table(["what", "measured"], rows))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""How long acts hold the write lock at ten times a community's size. Target: none over 50 ms."""
+"""The write lock at ten times a community's size. Target: all-or-nothing imports under 2 s."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ import large_crowds as crowds
 import large_mishaps as mishaps
 import large_plays as large
 from acts import Watch, tell
+
+from machine import progress
 
 WHY = {
     "round.unseal": "all records are written by one transaction, so that nothing tells them apart",
@@ -39,6 +41,7 @@ def main(kind: str = "sqlite") -> None:
     """All of it, or what is named; the database's files are in memory."""
     watch = Watch(kind)
     for name in sys.argv[1:] or PLAYED:
+        progress(f"playing {name}")
         PLAYED[name](watch)
     print(
         f"{large.PEOPLE:,} on the roll, {large.PROPOSALS} proposals, {large.PROJECTS} on one agenda; over those "

@@ -1,4 +1,4 @@
-"""The same acts at ten times a community's size, on PostgreSQL. Target: none over 50 ms."""
+"""The write lock at ten times a community's size, on PostgreSQL. Target: all-or-nothing imports under 2 s."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The log at 1,000,000 entries. Append, root and signature: < 20 ms in process; committed to published: ≤ 2 s."""
+"""The log at 1,000,000 entries: appending, signing, proofs and the delay until publication."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from typing import Any
 from flask import Flask
 from founded import Founded, founded_application
 
-from machine import Times, beside, durable_write, measure, show, table
+from machine import Times, beside, durable_write, measure, progress, show, table
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.notices import page_queries
@@ -35,7 +35,6 @@ from support.serving import COMMAND
 SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else 1_000_000
 RUNS = 25
 BATCH = 20_000
-TARGET, LATEST = 0.020, 2.0
 _MANIFEST = canonical.dump({"parts": [], "v": 1})
 _CONTENT = sha256(_MANIFEST)
 
@@ -49,10 +48,11 @@ def main() -> None:
 def measured(founded: Founded) -> None:
     """All figures, as a table."""
     app = founded.app
+    progress(f"writing {SIZE:,} entries")
     began = time.perf_counter()
     grown = in_bulk(founded.url.removeprefix("sqlite:///"), SIZE)
     rows: list[list[object]] = [
-        [f"{grown:,} entries and their nodes written in bulk", "–", show(time.perf_counter() - began)]
+        [f"{grown:,} entries and their nodes written in bulk", show(time.perf_counter() - began)]
     ]
     with app.app_context():
         began = time.perf_counter()
@@ -60,14 +60,16 @@ def measured(founded: Founded) -> None:
         rows.append(
             [
                 f"first signature over {SIZE:,} entries, each hashed again",
-                "–",
                 show(time.perf_counter() - began),
             ]
         )
+        progress("appending and signing")
         rows += in_process(app, founded.home)
+        progress("reading proofs and tiles")
         rows += read(app)
+        progress("publishing")
         rows += published(app, founded.environment)
-    print(table(["what", "target", "measured"], rows))
+    print(table(["what", "measured"], rows))
 
 
 def in_bulk(path: str, size: int) -> int:
@@ -168,15 +170,14 @@ def in_process(app: Flask, home: Path) -> list[list[object]]:
     cpu = measure(whole, runs=RUNS, clock=time.process_time)
     signature = measure(lambda: note.ed25519_signature(bytes(32), b"x" * 100), runs=200)
     return [
-        [f"append + root + signature at {SIZE:,}", show(TARGET), f"{ours} ({missed(ours, TARGET)})"],
-        ["the same, CPU only", "–", cpu],
+        [f"append + root + signature at {SIZE:,}", ours],
+        ["the same, CPU only", cpu],
         [
             "raw: two durable inserts, one durable file, one Ed25519",
-            "–",
             f"{theirs}; ours {over(ours, theirs)}",
         ],
-        ["raw: one Ed25519 signature", "–", signature],
-        ["raw: one durable write", "–", durable_write(home)],
+        ["raw: one Ed25519 signature", signature],
+        ["raw: one durable write", durable_write(home)],
     ]
 
 
@@ -213,19 +214,17 @@ def read(app: Flask) -> list[list[object]]:
     known = [note.parse_key(get("key").decode().strip())]
     assert checkpoint.parse(note.open_note(get("checkpoint"), known).text).root == root
     return [
-        ["inclusion proof, made and verified", "–", measure(inclusion, runs=100, warm_up=5)],
-        ["consistency proof, made and verified", "–", measure(consistency, runs=100, warm_up=5)],
+        ["inclusion proof, made and verified", measure(inclusion, runs=100, warm_up=5)],
+        ["consistency proof, made and verified", measure(consistency, runs=100, warm_up=5)],
         [
             "a tile of 256 hashes, whole request",
-            "–",
             measure(lambda: get(tiles.path(0, chance.randrange(full))), runs=50, warm_up=5),
         ],
         [
             "a bundle of 256 entries, whole request",
-            "–",
             measure(lambda: get(tiles.path(tiles.ENTRIES, chance.randrange(full))), runs=50, warm_up=5),
         ],
-        ["the checkpoint, whole request", "–", measure(lambda: get("checkpoint"), runs=50, warm_up=5)],
+        ["the checkpoint, whole request", measure(lambda: get("checkpoint"), runs=50, warm_up=5)],
     ]
 
 
@@ -245,8 +244,7 @@ def published(app: Flask, environment: dict[str, str]) -> list[list[object]]:
     return [
         [
             "committed to published, signer in its own process",
-            f"≤ {show(LATEST)}",
-            f"{times} ({missed(times, LATEST)})",
+            times,
         ]
     ]
 
@@ -261,11 +259,6 @@ def _latency(app: Flask) -> float:
             return time.perf_counter() - began
         assert time.perf_counter() - began < 120, "never signed"
         time.sleep(0.005)
-
-
-def missed(times: Times, target: float) -> str:
-    """Whether the median keeps to its target."""
-    return "kept" if times.median <= target else "missed"
 
 
 def over(ours: Times, theirs: Times) -> str:

@@ -48,6 +48,14 @@ class Times:
         return f"{other.median / self.median:.1f} ×"
 
 
+_STARTED = time.monotonic()
+
+
+def progress(step: str) -> None:
+    """Say on stderr which step begins; stdout is kept for the results."""
+    print(f"[{time.monotonic() - _STARTED:4.0f} s] {step}", file=sys.stderr, flush=True)
+
+
 def measure(
     work: Callable[[], object],
     *,
@@ -96,9 +104,12 @@ def show(seconds: float) -> str:
 
 
 def table(heads: Sequence[str], rows: Iterable[Sequence[object]]) -> str:
-    """A Markdown table."""
+    """A Markdown table. Rows that are measured while it is built are reported as progress."""
     lines = ["| " + " | ".join(heads) + " |", "|" + "---|" * len(heads)]
-    lines += ["| " + " | ".join(map(str, row)) + " |" for row in rows]
+    for row in rows:
+        if not isinstance(rows, Sequence):
+            progress(f"measured {row[0]}")
+        lines.append("| " + " | ".join(map(str, row)) + " |")
     return "\n".join(lines)
 
 

@@ -281,12 +281,13 @@ class Release:
 
 def main() -> None:
     """This release, and another beside it."""
-    from machine import Times, show, table
+    from machine import Times, progress, show, table
 
     folders = [Path(__file__).resolve().parent.parent, *(Path(one).resolve() for one in sys.argv[1:])]
     releases = [Release(folder) for folder in reversed(folders)]
     playing = True
     while playing:
+        progress("playing the next step")
         for release in releases:
             playing = release.turn()
     rows = []

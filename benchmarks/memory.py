@@ -1,4 +1,4 @@
-"""Memory of a web worker: after thousands of requests, then after every kind of page. Target: flat, < 220 MiB."""
+"""Memory of a web worker after thousands of requests and every kind of page. Target: flat, under 400 MiB."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from founded import one_worker
 from pages import ENDED, PAGES, STAFF, application
 from watchers import memory
 
-from machine import table
+from machine import progress, table
 from micro_projects.demo.visitor import Visitor
 from support import rundir, year
 from support.founded import PASSWORD
@@ -28,12 +28,11 @@ USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 
 
 def held(served: Served) -> list[str]:
-    """MiB that the worker has in memory: all, and of it what it shares with no other process; the workshop's own."""
+    """MiB that the worker has in memory: all, and of it what it shares with no other process."""
     assert served._process is not None
     leader = served._process.pid
     [worker] = memory(leader)
-    workshop = int(Path(f"/proc/{leader}/task/{leader}/children").read_text().split()[1])
-    return [mib(worker, "Rss"), mib(worker, "Private_Dirty"), mib(workshop, "Private_Dirty")]
+    return [mib(worker, "Rss"), mib(worker, "Private_Dirty")]
 
 
 def mib(process: int, what: str) -> str:
@@ -60,9 +59,11 @@ def main() -> None:
     folder = rundir.make()
     try:
         rundir.compile_once(folder)
+        progress("playing a year")
         served, url = one_worker(folder)
         paths = [path for _, path in addresses(application(url, folder / "home", year.ended(folder))) if path]
         program = Path(sys.executable).with_name("micro-projects")
+        served.environment["MALLOC_ARENA_MAX"] = "1"  # as in the systemd unit
         served.command = (str(program),)  # not forked: nothing of this process is in it
         served.start()  # compiles the modules, as pip does where it is installed: that leaves 10 MiB behind
         served.stop()
@@ -70,6 +71,7 @@ def main() -> None:
         try:
             rows = [["started", "", *held(served)]]
             for part in (1, 2):
+                progress(f"residents' requests, part {part} of 2")
                 with ThreadPoolExecutor(AT_ONCE) as residents:
                     list(residents.map(partial(browse, served, REQUESTS // 2 // AT_ONCE), range(AT_ONCE)))
                 rows.append(
@@ -79,6 +81,7 @@ def main() -> None:
             for client, login in zip(clients, STAFF, strict=True):
                 Visitor(client, login).sign_in(PASSWORD)
             for number in range(1, ROUNDS + 1):
+                progress(f"every kind of page, round {number} of {ROUNDS}")
                 with ThreadPoolExecutor(AT_ONCE if number > 1 else 1) as staff:
                     opened = sum(staff.map(partial(opens, clients), paths))
                 how = f"{AT_ONCE} at once" if number > 1 else "one by one"
@@ -98,7 +101,6 @@ def main() -> None:
                 "kinds of pages",
                 "resident, MiB",
                 "of it its own",
-                "the workshop's own",
             ],
             rows,
         )

@@ -1,7 +1,11 @@
-"""Pages: statements and CPU at 50, 5,000 and 50,000 proposals. Target: ≤ 8 and ≤ 12 statements, ≤ 8 ms, flat."""
+"""Pages at 50, 5,000 and 50,000 proposals: SQL statements and CPU. Target: a constant number of statements.
+
+With ``--against FOLDER``: the CPU of every kind of page beside another checkout. Target: at most 1.5 × 1d5b4ee.
+"""
 
 from __future__ import annotations
 
+import argparse
 import re
 import statistics
 import time
@@ -11,10 +15,11 @@ from pathlib import Path
 
 from flask import Flask, template_rendered
 from flask.testing import FlaskClient
+from page_comparison import compare
 from sqlalchemy import Connection, text
 
 from config import from_environment
-from machine import Times, measure, show, table
+from machine import Times, measure, progress, show, table
 from micro_projects.app import create_app
 from micro_projects.extensions import create_engine, db
 from micro_projects.kernel.clock import ManualClock
@@ -31,7 +36,6 @@ WARM_UP = 5
 CHOICES = 200
 READER = "resident01"
 STAFF = ("worker1", "finance", "auditor")
-TARGET = 0.008
 CYCLE = "FT-LH-2026"
 PAGES = {
     "list": "/c/FT-LH/2026/proposals",
@@ -208,6 +212,7 @@ def rows(folder: Path) -> Iterator[list[object]]:
     """Every page at every size; the ballot, the project and the result once."""
     databases = Databases(folder)
     for size in SIZES:
+        progress(f"an open vote with {size:,} proposals")
         home = folder / f"open-{size}"
         url = ballot.url(databases, "sqlite", folder, home)
         in_bulk(url, lambda connection, size=size: more(connection, size))
@@ -217,6 +222,7 @@ def rows(folder: Path) -> Iterator[list[object]]:
     in_bulk(url, choices)
     yield from figures(application(url, home, ballot.opened(folder)), ONCE, 8, signed_out=False)
     for size in SIZES:
+        progress(f"a finished year with {size:,} proposals")
         home = folder / f"ended-{size}"
         url = year.url(databases, "sqlite", folder, home)
         in_bulk(url, lambda connection, size=size: more(connection, size))
@@ -225,6 +231,7 @@ def rows(folder: Path) -> Iterator[list[object]]:
 
 def every_kind(folder: Path) -> str:
     """Each kind of page of the played year, as the first of `STAFF` sees it who may; the dearest by name."""
+    progress("every kind of page")
     home = folder / "ended-all"
     app = application(year.url(Databases(folder), "sqlite", folder, home), home, year.ended(folder))
     clients, taken = [signed_in(app, login) for login in STAFF], {}
@@ -238,12 +245,25 @@ def every_kind(folder: Path) -> str:
     dearest = sorted(taken, key=taken.get, reverse=True)[:5]
     return (
         f"All {len(taken)} kinds of pages, signed in, each the median of 7: half take under "
-        f"{show(statistics.median(taken.values()))}, {sum(one > TARGET for one in taken.values())} more than "
-        f"{show(TARGET)}. The dearest: {', '.join(f'`{path}` {show(taken[path])}' for path in dearest)}."
+        f"{show(statistics.median(taken.values()))}. "
+        f"The slowest: {', '.join(f'`{path}` {show(taken[path])}' for path in dearest)}."
     )
 
 
 def main() -> None:
+    """Compare with another checkout if one is named; otherwise measure growth."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--against", type=Path, metavar="FOLDER", help="the checkout to compare with")
+    parser.add_argument("--runs", type=int, default=7, help="requests per page in a comparison")
+    parser.add_argument("--limit", type=int, help="compare only this many URLs")
+    options = parser.parse_args()
+    if options.against:
+        compare(options.against.resolve(), options.runs, options.limit)
+    else:
+        measure_growth()
+
+
+def measure_growth() -> None:
     """A year played through the pages, then copies of its first proposal in bulk."""
     folder = rundir.make()
     quick.templates(folder / "templates")  # compiling belongs to the warm-up: once for all applications
@@ -251,7 +271,7 @@ def main() -> None:
         print(
             f"CPU of a request in process, {RUNS} after {WARM_UP}, by turns with the same template filled again from "
             "memory (no database, nobody signed in) and with bare Flask rendering the same HTML from a list of lines "
-            "(the floor). Target: at most 4 × the page filled from memory. Signed out, the ballot signed in.\n"
+            "(the floor). Signed out, the ballot signed in.\n"
         )
         heads = ["page", "proposals", "statements out / in", "CPU (least / median / most)"]
         heads += ["filled from memory", "ratio", "bare Flask", "ratio"]

@@ -1,8 +1,9 @@
-"""A phone of 2019 on a slow line: seconds until the first page and the ballot can be read, and what they weigh."""
+"""The first page and the ballot on a slow phone. Target: readable in under 3 s."""
 
 from __future__ import annotations
 
 import os
+import socket
 import subprocess
 import sys
 import tempfile
@@ -11,15 +12,16 @@ from typing import TYPE_CHECKING
 
 import httpx
 from playwright.sync_api import sync_playwright
-from start import COMMAND, PATIENCE, free_port
 
-from machine import show, table
+from machine import progress, show, table
 from support.browser import ARGUMENTS, chromium
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 RUNS = 3
+PATIENCE = 60
+COMMAND = [sys.executable, "-c", "from micro_projects.commands import main; main()"]
 SLOWER = 6
 """Times slower than this machine: what a phone of 2019 at 1,000 yuan computes."""
 LINE = {"latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 94_000}
@@ -31,7 +33,8 @@ PAINTED = "performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
 
 def main() -> None:
     """The demo served by itself; each page in a browser that has seen nothing yet."""
-    port = free_port()
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
     address = f"http://127.0.0.1:{port}"
     with tempfile.TemporaryDirectory() as home, sync_playwright() as playwright:
         environment = {k: v for k, v in os.environ.items() if not k.startswith("MICRO_PROJECTS_")} | {
@@ -71,6 +74,7 @@ def _wait(address: str) -> None:
 
 
 def _row(browser: Browser, what: str, target: str, url: str, login: str = "") -> list[str]:
+    progress(f"loading {what}")
     first, whole, weight = [], [], 0
     for _ in range(RUNS):
         context = browser.new_context(viewport={"width": 390, "height": 760}, device_scale_factor=2)

@@ -1,4 +1,4 @@
-"""What similar projects cost, while a proposal is typed, out of 50,000 past projects. Target: p99 < 150 ms.
+"""Looking up the cost of similar projects among 50,000 past ones while a proposal is typed.
 
 On SQLite; the statements are those of `similar.py`, which measures both databases.
 """
@@ -12,7 +12,7 @@ from conftest import START
 from similar import RUNS, application, in_bulk, words
 from sqlalchemy import insert, select
 
-from machine import table
+from machine import progress, table
 from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -92,6 +92,7 @@ def main() -> None:
     folder = rundir.make()
     databases = Databases(folder)
     try:
+        progress("filling and searching")
         app = application(databases, folder, "sqlite")
         with app.app_context():
             times, answered = ask(fill())

@@ -1,4 +1,4 @@
-"""Sheets on paper: milliseconds and kB of each form. Target: a notice under 400 ms and 150 kB.
+"""Printed sheets: time and size of each form.
 
 Every run sets another document (its title counts), so that nothing is remembered from the run before. Beside each
 stands the same compiler setting one line in the same font: what no sheet can be faster than.
@@ -17,7 +17,7 @@ from typing import Any
 import typst
 
 from config import from_environment
-from machine import beside, table
+from machine import beside, progress, table
 from micro_projects.app import create_app
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.facts import view as facts_view
@@ -131,6 +131,7 @@ def main() -> None:
         ]
         rows = []
         for name, data, make, template in kinds:
+            progress(f"typesetting {name}")
             work = another(data, make, template)
             pdf = work()
             ours, line = beside(work, bare(), runs=RUNS, warm_up=WARM_UP)

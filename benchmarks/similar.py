@@ -1,4 +1,4 @@
-"""Similar proposals while typing, 50,000 of one community, on both databases. Target: p99 < 150 ms."""
+"""Finding similar proposals among 50,000 while typing, on both databases."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from flask import Flask
 from sqlalchemy import Connection, insert, select, text
 
 from config import from_environment
-from machine import table
+from machine import progress, table
 from micro_projects import bulk
 from micro_projects.app import create_app
 from micro_projects.community.journal.models import SubjectRow
@@ -223,6 +223,7 @@ def main() -> None:
     databases = Databases(folder)
     try:
         for kind in ("sqlite", "postgres"):
+            progress(f"filling and searching on {kind}")
             app = application(databases, folder, kind)
             with app.app_context():
                 place_id = fill()

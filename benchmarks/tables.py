@@ -1,4 +1,4 @@
-"""Files people bring, at their limit and a tenth of it: CPU and memory. Target: time grows with size, < 1 GB.
+"""Uploaded files at their size limit and a tenth of it: CPU and memory.
 
 Each is read in a process of its own that may take two gigabytes of addresses, two at a time.
 """
@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import date, timedelta
 from math import cos, pi, sin
 
-from machine import table
+from machine import progress, table
 
 WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 
@@ -206,6 +206,7 @@ def one(kind: str, count: int, form: str) -> None:
 
 def apart(kind: str, form: str, count: int) -> list[str]:
     """`one`, in a process of its own; as a row of the table."""
+    progress(f"reading {kind} as {form}, {count:,} rows")
     asked = [sys.executable, __file__, kind, str(count), form]
     said = subprocess.run(asked, capture_output=True, text=True, check=True).stdout.split("\t")
     return [kind, form, *(cell.strip() for cell in said)]

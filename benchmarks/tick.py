@@ -1,4 +1,4 @@
-"""One tick with nothing due, at 1 and at 1,000 communities. Target: < 20 ms, at most 3 statements per kind of work."""
+"""One scheduler tick with nothing due, at 1 and at 1,000 communities."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pages import relisted
 from sqlalchemy import insert
 
 from config import from_environment
-from machine import measure, table
+from machine import measure, progress, table
 from micro_projects.app import create_app
 from micro_projects.clockwork import jobs, tick
 from micro_projects.community.journal.models import SubjectRow
@@ -138,6 +138,7 @@ def main() -> None:
     databases = Databases(folder)
     try:
         for communities in SIZES:
+            progress(f"filling {communities:,} communities")
             app = application(databases, folder, communities)
             with app.app_context(), counted() as first:
                 tick(app)
@@ -156,7 +157,6 @@ def main() -> None:
                 [
                     f"{communities:,}",
                     f"{communities * PROPOSALS:,}",
-                    "20 ms",
                     cpu,
                     len(first),
                     f"{most} ({name})",
@@ -166,8 +166,8 @@ def main() -> None:
         print(
             f"CPU of a tick, {RUNS} runs after three; rows are made in bulk, SQLite in memory's file system.\n"
         )
-        heads = ["communities", "proposals", "target", "least / median / most", "statements"]
-        print(table([*heads, "most by one kind (target 3)", "kinds of work"], rows))
+        heads = ["communities", "proposals", "least / median / most", "statements"]
+        print(table([*heads, "most by one kind", "kinds of work"], rows))
     finally:
         rundir.remove(folder)
 

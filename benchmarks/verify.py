@@ -1,4 +1,4 @@
-"""Verifying an evidence bundle offline, and a long log's root. Target: 10,000 entries < 5 s."""
+"""Verifying an evidence bundle offline, and the root of a long log."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 
 from verification.verifying.bench import Bench, zipped
 
-from machine import beside, show, table
+from machine import beside, progress, show, table
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying.command import run
 from micro_projects.verification.verifying.tree import Tree
@@ -62,22 +62,23 @@ def main() -> None:
     """Measure both beside their ceilings."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "bundle.zip"
+        progress("building and verifying a bundle")
         zipped(bundle(ENTRIES).files(), path)
         size = path.stat().st_size
         ours, raw = beside(lambda: verify(path), lambda: read_and_hash(path), runs=RUNS)
+    progress("computing the root")
     leaves = b"".join(hashlib.sha256(b"%d" % n).digest() for n in range(LEAVES))
     tree, plain = beside(lambda: root(leaves), lambda: plain_root(leaves), runs=RUNS)
     rows = [
         [
             f"bundle of {ENTRIES:,} entries ({size / 2**20:.0f} MiB)",
-            "5 s",
             ours,
             raw,
             _ratio(ours.median, raw.median),
         ],
-        [f"root over {LEAVES:,} leaves", "–", tree, plain, _ratio(tree.median, plain.median)],
+        [f"root over {LEAVES:,} leaves", tree, plain, _ratio(tree.median, plain.median)],
     ]
-    print(table(["what", "target", "verify", "ceiling in the same run", "verify ÷ ceiling"], rows))
+    print(table(["what", "verify", "ceiling in the same run", "verify ÷ ceiling"], rows))
     print()
     print(
         "Ceiling of the bundle: reading every file of the ZIP and hashing it once. Of the root: `merkle.root_of`,"

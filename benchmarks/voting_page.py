@@ -1,4 +1,4 @@
-"""The ballot with 200 projects, and casting. Targets: ≤ 60 ms and 12 statements a page; ≤ 8 ms and 10 a ballot."""
+"""The ballot with 200 projects, and casting it: SQL statements, CPU and size."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from flask.testing import FlaskClient
 from pages import CHOICES, CYCLE, READER, application, bare, by_turns, filled_again, in_bulk, more
 from sqlalchemy import Connection, text
 
-from machine import Times, table
+from machine import Times, progress, table
 from micro_projects.extensions import create_engine
 from micro_projects.voting.rounds.ballot_rules import FORMS
 from support import ballot, rundir
@@ -104,6 +104,7 @@ def _row(name: str, ask: Callable[[], object], times: list[Times], weight: str) 
 def rows(folder: Path) -> Iterator[list[object]]:
     """Every form, then casting."""
     home = folder / "voting-page"
+    progress("preparing an open vote")
     url = ballot.url(Databases(folder), "sqlite", folder, home)
     in_bulk(url, long_ballot)
     app = application(url, home, ballot.opened(folder))

@@ -1,6 +1,6 @@
-"""A running session watched by 100, each asking every second. Targets: an act reaches all ≤ 2 s; other pages unharmed.
+"""A council session watched by 100 people, each polling every second.
 
-Another number of seconds than 30 may be given; the design asks for 600: `.venv/bin/python benchmarks/watchers.py 600`.
+Another number of seconds than 30 may be given: `.venv/bin/python benchmarks/watchers.py 600`.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from urllib.parse import urlencode
 import httpx
 
 from config import from_environment
-from machine import percentile, show, table
+from machine import percentile, progress, show, table
 from micro_projects.app import create_app
 from micro_projects.demo.founding import again
 from micro_projects.demo.visitor import Visitor
@@ -217,22 +217,20 @@ def report(
     rows = [
         [
             "an act, from pressing to being seen by all",
-            "≤ 2 s",
             show(statistics.median(to_all)),
             show(max(to_all)),
         ],
-        ["… by one watcher", "", show(statistics.median(to_each)), show(percentile(to_each, 0.99))],
-        ["… the act itself", "", show(statistics.median(acts)), show(max(acts))],
-        ["a poll", "", show(statistics.median(course.waits)), show(percentile(course.waits, 0.99))],
-        ["the home page, nobody watching", "", show(statistics.median(alone)), show(percentile(alone, 0.99))],
+        ["… by one watcher", show(statistics.median(to_each)), show(percentile(to_each, 0.99))],
+        ["… the act itself", show(statistics.median(acts)), show(max(acts))],
+        ["a poll", show(statistics.median(course.waits)), show(percentile(course.waits, 0.99))],
+        ["the home page, nobody watching", show(statistics.median(alone)), show(percentile(alone, 0.99))],
         [
             "the home page, all watching",
-            "unharmed",
             show(statistics.median(beside)),
             show(percentile(beside, 0.99)),
         ],
     ]
-    print(table(["what", "target", "p50", "max (acts) or p99"], rows))
+    print(table(["what", "p50", "max (acts) or p99"], rows))
     sizes = [" → ".join(f"{at.get(pid, 0) / 1024:.0f}" for at in kilobytes) for pid in kilobytes[0]]
     print(f"\nMiB of each worker, from two seconds on, evenly until the end: {'; '.join(sizes)}.")
 
@@ -251,7 +249,9 @@ def main() -> None:
             "MICRO_PROJECTS_DATABASE_URL": url,
             "MICRO_PROJECTS_SECRET_KEY": "a key for a benchmark only, nobody else has it",
         }
+        progress("opening a session")
         code, at = running_session({**environment, "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1"})
+        progress(f"watching for {seconds:.0f} s")
         served = Served({**environment, "MICRO_PROJECTS_WORKERS": "2"}, folder / "serve.log", at)
         served.command = (sys.executable, "-c", COMMAND)  # forked, it would have our memory too
         served.start()

@@ -23,7 +23,17 @@ from time import perf_counter, strftime
 
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "benchmarks"
-PARTS = ("copying", "filled", "founded", "large_crowds", "large_mishaps", "large_plays", "machine")
+PARTS = (
+    "copying",
+    "filled",
+    "founded",
+    "large_crowds",
+    "large_mishaps",
+    "large_plays",
+    "machine",
+    "page_comparison",
+    "page_timer",
+)
 """What benchmarks are made of."""
 SHORTER = {
     "ballots": ("9",),
@@ -38,7 +48,7 @@ SHORTER = {
 """Arguments with which long ones still mean something."""
 WHOLE = "*district.py 100,"
 """A section that only its own long run writes anew: a short one says less."""
-BY_NAME = ("every_act", "large_acts_postgresql")
+BY_NAME = ("large_acts_postgresql",)
 """Those for which there is no time among the others."""
 LANES = (
     ("acts", "evidence", "pages", "prices", "sheets", "similar", "voting_page", "verify", "memory"),
