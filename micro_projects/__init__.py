@@ -4,4 +4,4 @@ from contextlib import suppress
 from importlib import import_module
 
 with suppress(ModuleNotFoundError):  # the verifier in an evidence bundle comes without it
-    import_module("micro_projects.moved").install()
+    import_module("micro_projects.compat.imports").install()

@@ -32,12 +32,12 @@ import inspect, re, sys, warnings
 warnings.simplefilter("ignore")
 from functools import reduce
 from importlib import import_module
-from micro_projects.reshaped import RESHAPED
+from micro_projects.compat.signatures import OLD_SIGNATURES
 for line in open(sys.argv[1]):
     module, said = line.split(": ", 1)
     found = import_module(f"micro_projects.{module}")
     for name, arguments in re.findall(r"(\\S+)\\((\\S+)\\)", said):
-        if name in RESHAPED.get(found.__name__.removeprefix("micro_projects."), ()):
+        if name in OLD_SIGNATURES.get(f"micro_projects.{module}", ()) or name in ("pay", "see_through"):
             continue
         one = reduce(getattr, name.split("."), found)
         renamed = getattr(one.__init__ if isinstance(one, type) else one, "renamed", {})

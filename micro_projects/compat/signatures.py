@@ -1,7 +1,4 @@
-"""Functions that take something else than in the first release: imported by their older path, they take that too.
-
-Each entry is given today's function and makes one that knows both ways of being called (`moved.py` puts it in).
-"""
+"""Functions whose arguments changed after release 0.1.0, adapted to accept the old call as well as the current one."""
 
 from __future__ import annotations
 
@@ -25,14 +22,6 @@ def _both(is_older: Function, older: Function) -> Callable[[Function], Function]
 
 def _to_one(today: Function, person_id: int, *args: Any, **named: Any) -> Any:
     return today([person_id], *args, **named)
-
-
-def _pay(today: Function, stage: Any, work: Any, what: str, amount: Any) -> Any:
-    return today(stage, [(work, what, amount)])
-
-
-def _see_through(today: Function, stage: Any, code: str, **named: Any) -> Any:
-    return today(stage, code, **named)
 
 
 def _discussion(
@@ -61,19 +50,18 @@ def _packs(today: Function, lines: Any) -> Any:
 _TO_ONE = _both(
     lambda *args, **named: "person_id" in named or any(isinstance(a, int) for a in args[:1]), _to_one
 )
-RESHAPED: dict[str, dict[str, Callable[[Function], Function]]] = {
-    "voting.codes.letters": {"printed": _TO_ONE, "checked_in": _TO_ONE},
-    "voting.paper.letters": {"handed_in": _TO_ONE},
-    "voting.ballots.pages": {"cast": _both(lambda *args, **named: len(args) + len(named) == 4, _cast)},
-    "disclosure.sheets.printing": {
+OLD_SIGNATURES: dict[str, dict[str, Callable[[Function], Function]]] = {
+    "micro_projects.voting.code_letters": {"printed": _TO_ONE, "checked_in": _TO_ONE},
+    "micro_projects.voting.paper_letters": {"handed_in": _TO_ONE},
+    "micro_projects.voting.ballot_pages": {"cast": _both(lambda *args, **named: len(args) + len(named) == 4, _cast)},
+    "micro_projects.notices.printing": {
         "packs": _both(lambda *args, **named: len(args) + len(named) == 1, _packs)
     },
-    "demo.executing": {"pay": _both(lambda *args, **named: len(args) + len(named) == 4, _pay)},
-    "demo.proposing": {"see_through": _both(lambda *args, **named: "code" in named, _see_through)},
-    "deliberation.discussion.comments.views": {
+    "micro_projects.deliberation.comment_views": {
         "discussion_page": _both(
             lambda *args, **named: "question" in named or any(hasattr(a, "validate") for a in args[2:3]),
             _discussion,
         )
     },
 }
+"""Module path in 0.1.0 → function → its adapter. Only importers of that path get the adapted function."""
