@@ -16,9 +16,9 @@ from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from micro_projects.kernel import kept_file, shared_folder
+from micro_projects.kernel import atomic_file, shared_folder
 from micro_projects.kernel.clock import Clock, KeptClock, clock_from
-from micro_projects.kernel.domain import exchanged
+from micro_projects.kernel.hostnames import exchanged
 
 PREFIX = "MICRO_PROJECTS_"
 LOCALES = ("zh", "en")
@@ -361,7 +361,7 @@ def _with_kept_secret(s: Settings) -> Settings:
     kept = s.home / "secret_key"
     if not kept.exists() or not kept.stat().st_size:
         s.home.mkdir(parents=True, exist_ok=True)
-        kept_file.keep(kept, secrets.token_hex(32).encode())
+        atomic_file.keep(kept, secrets.token_hex(32).encode())
     return replace(s, secret_key=kept.read_text(encoding="utf-8").strip())
 
 

@@ -1,11 +1,11 @@
 """What a WSGI server serves; under ``flask --app wsgi`` the same commands as ``micro-projects``."""
 
-from micro_projects import starting
 from micro_projects.app import create_app
-from micro_projects.commands import attach, set_library_defaults
+from micro_projects.cli.main import attach, set_library_defaults
+from micro_projects.ops import startup
 
 set_library_defaults()
 app = create_app()
-starting.guard_pages(app)
+startup.guard_pages(app)
 for command in attach().commands.values():
     app.cli.add_command(command)

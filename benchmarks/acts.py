@@ -15,11 +15,11 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from machine import progress, show, table
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import DueWork
-from micro_projects.serving import GARBAGE
-from micro_projects.web import acting
+from micro_projects.server.supervisor import GARBAGE
+from micro_projects.web import transactions
 from support import rundir, year
 from support.databases import Databases
 
@@ -57,12 +57,12 @@ class Watch(Held):
         self._jobs: list[str] = []
         self._ends: list[tuple[float, float]] = []
         self._away = False
-        self._inner = acting.write_transaction
+        self._inner = transactions.write_transaction
         self._row, journal._row = journal._row, self.row
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
         event.listen(Session, "after_commit", lambda session: self._ends.append(_clocks()))
-        acting.write_transaction = self.write_transaction
-        list(packages.blueprints())
+        transactions.write_transaction = self.write_transaction
+        list(registry.blueprints())
         gc.freeze()  # as `serve` does with all that it has loaded
         gc.set_threshold(*GARBAGE)
 

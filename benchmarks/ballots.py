@@ -137,7 +137,7 @@ def voters(served: Served) -> list[Request]:
 @contextmanager
 def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
     """The bare endpoint under gunicorn, with workers and threads as `serve` has them."""
-    from micro_projects.serving import threads
+    from micro_projects.server.supervisor import threads
 
     engine = create_engine(url)
     with engine.begin() as connection:

@@ -22,7 +22,7 @@ from micro_projects.extensions import Base, UtcDateTime
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes.actions import root_of
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.messages import fill
 
 ONCE = frozenset(
     "log log_key log_checkpoint log_entry log_node content_part calendar_version calendar_year calendar_day heartbeat "

@@ -27,12 +27,12 @@ from flask.testing import FlaskClient
 from pages import READER, application
 
 from machine import measure, progress, show, table
-from micro_projects import doctor, keeping, to_postgresql
-from micro_projects.clockwork import tick
 from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
+from micro_projects.ops import backup, doctor, sqlite_to_postgresql
+from micro_projects.server.scheduler import tick
 from support import ballot, postgres, rundir
 from support.databases import Databases
 from support.founded import PASSWORD
@@ -163,7 +163,7 @@ def backed_up(url: str, home: Path, at: datetime) -> None:
     """Database and files, copied."""
     app = application(url, home, at)
     with app.app_context():
-        keeping.back_up(app, home / "copy")
+        backup.back_up(app, home / "copy")
 
 
 def restored(url: str, home: Path, at: datetime) -> None:
@@ -172,14 +172,14 @@ def restored(url: str, home: Path, at: datetime) -> None:
     shutil.copytree(home / "keys", again / "keys")
     app = application(url, again, at)
     with app.app_context():
-        assert keeping.restore(app, home / "copy") is None
+        assert backup.restore(app, home / "copy") is None
 
 
 def moved(url: str, home: Path, at: datetime) -> None:
     """From SQLite into an empty PostgreSQL database, proved equal."""
     app = application(f"sqlite:///{home / DATABASE}", home, at)
     with app.app_context():
-        to_postgresql.move(db.engine, url)
+        sqlite_to_postgresql.move(db.engine, url)
 
 
 TASKS = {"doctor": examined, "back-up": backed_up, "restore": restored, "move": moved}

@@ -21,8 +21,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.verification.evidence import bundle, queries
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 
 START = datetime.fromisoformat("2026-03-02T09:00+08:00")
 SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000

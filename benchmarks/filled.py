@@ -23,17 +23,17 @@ from pages import application, relisted
 from roll import people
 from sqlalchemy import select, text
 
-from micro_projects.clockwork import tick
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import clue_rules, clues, renewal_actions, renewing
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import casting, keys, queries
 from micro_projects.voting.rounds.models import Round, RoundVoter
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot, year
 from support.databases import Databases
 

@@ -14,7 +14,6 @@ from large_plays import PROJECTS, cast, community, without_clues
 from sqlalchemy import insert, select
 from tables import drawn
 
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery import paper, sending
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.letters.models import Follow
@@ -39,13 +38,14 @@ from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.rules import MOST_LINES
 from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.codes import actions as codes
 from micro_projects.voting.codes import queries as letters
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.opening import import_actions, import_chain
-from micro_projects.web.acting import act, pressed
 from micro_projects.web.models import SentForm
+from micro_projects.web.transactions import act, pressed
 from support import boards
 from support.voting import Story
 

@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.oversight.models import Consent
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import boards
 from support.voting import Story
 

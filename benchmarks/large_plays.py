@@ -16,7 +16,6 @@ from sqlalchemy import func, insert, select, update
 from makers.bank import NUMBERS, Bank, Entry, csv_of, name
 from makers.conditions import opine
 from makers.council import Council
-from micro_projects.clockwork import tick
 from micro_projects.community.people import account_file_actions
 from micro_projects.community.people.account_file import RoleLine, in_turns
 from micro_projects.community.people.models import RollEntry
@@ -38,9 +37,10 @@ from micro_projects.founding import actions as founding
 from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.entry import actions as entry_actions
 from micro_projects.voting.entry import upload
@@ -51,7 +51,7 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter, SealedBallot
 from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.voting.samples import actions as samples
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers, rundir
 from support.boards import HEARD, hang
 from support.databases import Databases

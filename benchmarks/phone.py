@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 RUNS = 3
 PATIENCE = 60
-COMMAND = [sys.executable, "-c", "from micro_projects.commands import main; main()"]
+COMMAND = [sys.executable, "-c", "from micro_projects.cli.main import main; main()"]
 SLOWER = 6
 """Times slower than this machine: what a phone of 2019 at 1,000 yuan computes."""
 LINE = {"latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 94_000}

@@ -13,9 +13,9 @@ from similar import RUNS, application, in_bulk, words
 from sqlalchemy import insert, select
 
 from machine import progress, table
-from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.similar import rules as similar_rules

@@ -16,12 +16,12 @@ from founded import founded_application
 from sqlalchemy import event
 
 from machine import measure, progress, show, table
-from micro_projects.clockwork import tick
 from micro_projects.community.people.roll import renewal_actions, renewing, search
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.server.scheduler import tick
 from support.statements import counted
 
 BROUGHT, MORE, MOST = 20_000, 30_000, 200_000

@@ -23,9 +23,9 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
-from micro_projects.web import paper
-from micro_projects.web.press import _fonts
-from micro_projects.web.typesetting import STANDARDS, on_one_side, pages, typeset
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.compiler import _fonts
+from micro_projects.web.pdf.render import STANDARDS, on_one_side, pages, typeset
 
 RUNS = 15
 WARM_UP = 2
@@ -68,7 +68,7 @@ def notice(n: int, form: str) -> dict[str, Any]:
     glance = facts_view.overview(proposals(n))
     assert glance is not None
     return {
-        **paper.frame("2026年提议公开", place.name, "FT-LH-2026-D1"),
+        **documents.frame("2026年提议公开", place.name, "FT-LH-2026-D1"),
         "paper": form,
         "lead": f"提议公开：2026年度共收到{n}件提案，公示期满后进入商议。对其中任何一件或对程序，都可以提出异议。",
         "note": "",
@@ -93,8 +93,8 @@ def sign_in_sheet() -> dict[str, Any]:
     """A plain document: 21 members."""
     columns = [("序号", "text"), ("姓名", "text"), ("席位", "text"), ("签名", "blank")]
     rows = [[n, "王小明", f"第{n}网格居民代表", ""] for n in range(1, 22)]
-    pieces = [paper.lead("请本人签名，不能代签。"), paper.table("", columns, rows, by_hand=True)]
-    return {**paper.frame("居民议事会签到表", "莲花社区", "S01"), "paper": "a4", "pieces": pieces}
+    pieces = [documents.lead("请本人签名，不能代签。"), documents.table("", columns, rows, by_hand=True)]
+    return {**documents.frame("居民议事会签到表", "莲花社区", "S01"), "paper": "a4", "pieces": pieces}
 
 
 def another(data: dict[str, Any], make: Callable[..., bytes], template: str) -> Callable[[], bytes]:

@@ -185,8 +185,8 @@ def written(kind: str, count: int, form: str) -> bytes:
 
 def one(kind: str, count: int, form: str) -> None:
     """Read one file and print rows, seconds and megabytes."""
+    from micro_projects.cli.validate_import import Asked, answer
     from micro_projects.founding import reading, sheets
-    from micro_projects.reading import Asked, answer
     from micro_projects.tables import read_workbook
 
     resource.setrlimit(resource.RLIMIT_AS, (2_000_000 * 1024, 2_000_000 * 1024))

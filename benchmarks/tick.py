@@ -15,7 +15,6 @@ from sqlalchemy import insert
 from config import from_environment
 from machine import measure, progress, table
 from micro_projects.app import create_app
-from micro_projects.clockwork import jobs, tick
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
@@ -25,7 +24,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import now
+from micro_projects.server.scheduler import jobs, tick
+from micro_projects.web.transactions import now
 from support import founded, rundir
 from support.databases import Databases
 from support.statements import counted

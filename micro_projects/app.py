@@ -14,31 +14,31 @@ from flask_wtf.csrf import CSRFProtect
 from sqlalchemy.exc import ArgumentError
 from werkzeug.middleware.proxy_fix import ProxyFix
 
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.community.people.vault import Vault
 from micro_projects.disclosure.signing.queries import signing_failed
 from micro_projects.extensions import configure_engine, db
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
-from micro_projects.kernel.steady import Steady
-from micro_projects.layout import top
+from micro_projects.kernel.clock_jump import Steady
+from micro_projects.paths import top
 from micro_projects.settings import Settings, WrongSetting, from_environment
 from micro_projects.web import (
     access,
-    answering,
-    language,
-    numbers,
-    once,
+    converters,
+    errors,
+    form_handling,
+    formatting,
+    idempotency,
+    optimistic_lock,
     preview,
-    receiving,
-    refusals,
+    request_filters,
     security,
-    show,
     templating,
-    unchanged,
 )
-from micro_projects.web.acting import leapt, me_or_none
-from micro_projects.web.routing import Application
+from micro_projects.web.application import Application
+from micro_projects.web.i18n import locale
+from micro_projects.web.transactions import leapt, me_or_none
 
 TOP = top()
 MAX_REQUEST = 33 * 1024 * 1024
@@ -83,27 +83,27 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     if proxies := settings.trusted_proxies:  # the scheme: the nearest one's, unless each added its own
         each = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=proxies)
         app.wsgi_app = ProxyFix(each, x_for=0, x_proto=1)  # type: ignore[method-assign]
-    app.url_map.converters.update(numbers.CONVERTERS)
-    packages.load_models()
+    app.url_map.converters.update(converters.CONVERTERS)
+    registry.load_models()
     _database(app)
     app.before_request(_limit_text)  # before anything reads the form
-    receiving.init(app)  # before the CSRF check, whose error page shows what was typed
+    request_filters.init(app)  # before the CSRF check, whose error page shows what was typed
     CSRFProtect(app)
-    language.init(app)
+    locale.init(app)
     templating.init(app)
-    show.init(app)
+    formatting.init(app)
     security.init(app, settings.base_url)
-    refusals.init(app)
-    answering.init(app)
+    errors.init(app)
+    form_handling.init(app)
     preview.init(app)
-    once.init(app)
-    unchanged.init(app)
+    idempotency.init(app)
+    optimistic_lock.init(app)
     _sign_in(app)
-    for module in packages.modules("access"):
+    for module in registry.modules("access"):
         if hasattr(module, "ACTS"):
             access.enter(module.ACTS)
-    packages.connect()
-    for blueprint in packages.blueprints():
+    registry.connect()
+    for blueprint in registry.blueprints():
         app.register_blueprint(blueprint)
     app.context_processor(_context)
     if settings.demo:
@@ -173,7 +173,7 @@ def _unready(app: Flask) -> str:
 
 def _context() -> dict[str, Any]:
     """The same for a page and its parts, unless somebody signs in between them, or one is printed in Chinese."""
-    whose = (language.language(), me_or_none())
+    whose = (locale.language(), me_or_none())
     kept: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
     if kept is None or kept[0] != whose:
         kept = request.environ[_FRAME] = (whose, _frame())

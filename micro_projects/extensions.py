@@ -17,10 +17,10 @@ from sqlalchemy.engine import Connection, Dialect, Engine
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import DeclarativeBase, QueryableAttribute, Session, registry
 
-from micro_projects import sqlite
-from micro_projects.kernel.machine import Machine
+from micro_projects.db import sqlite
+from micro_projects.db.sqlite import PRAGMAS as PRAGMAS  # where other programs look for it
 from micro_projects.kernel.money import Money
-from micro_projects.sqlite import PRAGMAS as PRAGMAS  # where other programs look for it
+from micro_projects.kernel.state_machine import Machine
 
 
 class UtcDateTime(sa.types.TypeDecorator[datetime]):
@@ -212,7 +212,7 @@ def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[A
 
 def _postgresql() -> Any:
     """Loaded where it is spoken with: its driver takes half a second, and SQLite waits for nobody."""
-    from micro_projects import postgresql
+    from micro_projects.db import postgresql
 
     return postgresql
 

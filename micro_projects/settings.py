@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from micro_projects.layout import is_installed
+from micro_projects.paths import is_installed
 
 if TYPE_CHECKING or not is_installed():
     from config import Settings, WrongSetting, from_environment, misspelt

@@ -6,13 +6,13 @@ from alembic import context
 from flask import current_app
 from sqlalchemy.engine import Connection
 
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.extensions import Base, db
 
 
 def run() -> None:
     """Run what was asked on the application's database, each migration in its own transaction."""
-    packages.load_models()
+    registry.load_models()
     given = context.config.attributes.get("connection")
     if given is not None:
         _run_on(given)

@@ -8,7 +8,7 @@ sys.dont_write_bytecode = (
     False  # containers forbid it, and then every start compiles two thousand files again
 )
 
-from micro_projects.commands import main  # noqa: E402
+from micro_projects.cli.main import main  # noqa: E402
 
 if __name__ == "__main__":
     sys.argv[0] = "micro-projects"

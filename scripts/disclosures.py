@@ -76,7 +76,7 @@ def english() -> dict[str, str]:
 
 def pages() -> dict[Path, str]:
     """Every page with its text: the index, and one for each package."""
-    from micro_projects.packages import PACKAGES, modules, package_of
+    from micro_projects.registry import PACKAGES, modules, package_of
 
     said, made, index = english(), {}, HEAD
     for module in modules("disclosures"):

@@ -13,19 +13,20 @@ from pathlib import Path
 sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
 
-from micro_projects import migrating, packages  # noqa: E402
+from micro_projects import registry  # noqa: E402
 from micro_projects.extensions import create_engine  # noqa: E402
+from micro_projects.ops import migrations  # noqa: E402
 
 
 def main(slug: str) -> None:
     """Write it and say where."""
-    packages.load_models()
+    registry.load_models()
     with tempfile.TemporaryDirectory() as folder:
         engine = create_engine(f"sqlite:///{folder}/before.sqlite3")
-        if any((migrating.FOLDER / "versions").glob("[0-9]*.py")):
-            migrating.upgrade(engine)
+        if any((migrations.FOLDER / "versions").glob("[0-9]*.py")):
+            migrations.upgrade(engine)
         with engine.connect() as connection:
-            print(migrating.write(connection, slug))
+            print(migrations.write(connection, slug))
         engine.dispose()
 
 

@@ -14,11 +14,11 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
-from micro_projects import migrating  # noqa: E402
 from micro_projects.app import create_app  # noqa: E402
 from micro_projects.demo import filling, snapshot  # noqa: E402
 from micro_projects.extensions import db  # noqa: E402
 from micro_projects.kernel.clock import KeptClock  # noqa: E402
+from micro_projects.ops import migrations  # noqa: E402
 from micro_projects.settings import from_environment  # noqa: E402
 
 PRESENT = datetime.fromisoformat("2026-05-18T09:00+08:00")
@@ -34,7 +34,7 @@ def play() -> None:
         assert isinstance(clock, KeptClock)
         clock.set(PRESENT)
         with app.app_context():
-            migrating.upgrade(db.engine)
+            migrations.upgrade(db.engine)
             at = filling.play(app, lambda line: print(line, flush=True))
             db.session.remove()
             db.engine.dispose()

@@ -168,7 +168,7 @@ def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:
                     yield f"{where}: Chinese outside _(): {_short(words)}"
 
 
-OWN_WORDS = {"demo", "verifying", "witnessing", "reading.py"}
+OWN_WORDS = {"demo", "verifying", "witnessing", "reading.py", "validate_import.py"}
 """The demo's people speak Chinese; what runs without the application says both languages itself."""
 
 

@@ -34,7 +34,7 @@ def _discussion(
 
 
 def _cast(today: Function, round_: Any, form: Any, way: Any, receipt: Any) -> Any:
-    from micro_projects.web.acting import now
+    from micro_projects.web.transactions import now
 
     return today(round_, way, receipt, form.own_word(), now())
 
@@ -53,7 +53,9 @@ _TO_ONE = _both(
 OLD_SIGNATURES: dict[str, dict[str, Callable[[Function], Function]]] = {
     "micro_projects.voting.code_letters": {"printed": _TO_ONE, "checked_in": _TO_ONE},
     "micro_projects.voting.paper_letters": {"handed_in": _TO_ONE},
-    "micro_projects.voting.ballot_pages": {"cast": _both(lambda *args, **named: len(args) + len(named) == 4, _cast)},
+    "micro_projects.voting.ballot_pages": {
+        "cast": _both(lambda *args, **named: len(args) + len(named) == 4, _cast)
+    },
     "micro_projects.notices.printing": {
         "packs": _both(lambda *args, **named: len(args) + len(named) == 1, _packs)
     },

@@ -14,15 +14,15 @@ from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.queries import asks
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 MOST = 12
 """Of each kind so many stand open on a page for somebody who waits; the rest is folded."""

@@ -21,9 +21,9 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.rules import NO_PROPOSAL
 from micro_projects.web.access import NOT_ALLOWED, allow
-from micro_projects.web.acting import me, pressed
-from micro_projects.web.refusals import lines
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.errors import lines
+from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.transactions import me, pressed
 
 
 @dataclass(frozen=True, slots=True)

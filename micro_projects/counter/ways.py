@@ -16,15 +16,15 @@ from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
 from micro_projects.counter import queries
 from micro_projects.disclosure.notices import showing
-from micro_projects.neighbourhood import page_queries as matters
-from micro_projects.neighbourhood.rules import STATES
+from micro_projects.neighbourhood.service_requests import page_queries as matters
+from micro_projects.neighbourhood.service_requests.rules import STATES
 from micro_projects.proposals.proposal.machine import STATES as PROPOSAL_STATES
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.acting import me
-from micro_projects.web.unchanged import SHOWN, mark
+from micro_projects.web.optimistic_lock import SHOWN, mark
+from micro_projects.web.transactions import me
 
 
 @dataclass(frozen=True, slots=True)

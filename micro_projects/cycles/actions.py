@@ -15,10 +15,10 @@ from micro_projects.cycles.pack import LABELS, Pack
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 Dates = dict[str, tuple[datetime, datetime | None]]
 """When each phase begins at the earliest, and when the proposing window ends."""

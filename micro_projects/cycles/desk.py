@@ -16,8 +16,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 APPOINT = N_("%(place)s现在没有人担任“%(role)s”：请登记续任或接任的人")
 AWAIT = N_("%(place)s现在没有人担任“%(role)s”：等管理员登记续任或接任的人")

@@ -10,7 +10,7 @@ from markupsafe import Markup
 from micro_projects.cycles import pack_table
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
-from micro_projects.web.language import language
+from micro_projects.web.i18n.locale import language
 
 
 def folded(cycle: Cycle, before: Cycle | None) -> Markup:

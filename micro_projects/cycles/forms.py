@@ -28,8 +28,8 @@ from micro_projects.cycles.pack_rules import Fault
 from micro_projects.cycles.pack_table import fault_words
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, MoneyField
-from micro_projects.web.show import ZONE
 
 _NEEDED = InputRequired(_l("请填写这一项。"))
 _DAY = _l("请填写像 2026-03-02 这样的日期。")

@@ -11,8 +11,8 @@ from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import actions, queries, telling
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.jobs import Due, Job
 
 
 def finished(now: datetime) -> Iterator[Due]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import ONE, SEVERAL, YES, Entry
 from micro_projects.cycles.pack_groups import ENTRIES, voting
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 

@@ -15,10 +15,10 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 SENTENCES = {
     "proposing-began": N_(

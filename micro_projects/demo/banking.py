@@ -13,7 +13,7 @@ from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements import ledger_queries
 from micro_projects.execution.bank.statements import queries as statements
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 HERE = f"/c/{COMMUNITY}/bank"
 OWN = "4000000000000000888"

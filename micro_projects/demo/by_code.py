@@ -10,7 +10,7 @@ from micro_projects.demo.on_paper import READ_FIRST, without_account
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page, Visitor
 from micro_projects.voting.rounds import queries
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 LETTERS = 2
 ONE_TIME = re.compile(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b")

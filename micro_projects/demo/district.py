@@ -11,8 +11,8 @@ from micro_projects.demo.founding import found, found_another
 from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import Year
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 BEFORE = timedelta(days=400)
 """How long before the present the district is founded."""

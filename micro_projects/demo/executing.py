@@ -15,9 +15,9 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Contractor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 FIRMS = {
     "contractor1": (

@@ -19,9 +19,9 @@ from micro_projects.demo import moving, snapshot
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import Clock, KeptClock, ManualClock
+from micro_projects.ops.startup import SERVED
 from micro_projects.settings import Settings, WrongSetting
-from micro_projects.starting import SERVED
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     import httpx
@@ -44,9 +44,9 @@ def forget(engine: Engine) -> None:
         for ending in ("", "-wal", "-shm"):
             Path(f"{engine.url.database}{ending}").unlink(missing_ok=True)
     else:
-        from micro_projects import migrating
+        from micro_projects.ops import migrations
 
-        migrating.clear(engine)
+        migrations.clear(engine)
 
 
 def is_filled() -> bool:

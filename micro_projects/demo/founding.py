@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.founding import actions as first_day
 from micro_projects.founding.plan import NewPlace
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 COMMUNITY = LIANHUA.code
 OTHER = "FT-XM"

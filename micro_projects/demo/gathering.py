@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from micro_projects.demo.stage import Stage
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 GUESTS = ("resident31", "resident32", "resident33")
 POINTS = (

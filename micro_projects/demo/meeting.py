@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 PRESENT = 16
 """How many of the 21 members come."""

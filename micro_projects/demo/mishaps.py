@@ -10,7 +10,7 @@ from micro_projects.demo import executing
 from micro_projects.demo.executing import Work
 from micro_projects.demo.stage import Stage
 from micro_projects.kernel.money import Money
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 @contextmanager

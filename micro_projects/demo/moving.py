@@ -17,10 +17,10 @@ from sqlalchemy import update
 
 from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.extensions import db
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.clock import KeptClock
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 log = logging.getLogger(__name__)
 STANDS, PROGRESS, STUCK = "demo_stands.json", "demo_progress", "demo_stuck"
@@ -59,7 +59,7 @@ def write_stands(app: Flask) -> None:
 
     found = [asdict(one) for one in stations.survey(app)]
     body = json.dumps(found, ensure_ascii=False).encode()
-    kept_file.keep(app.extensions["settings"].home / STANDS, body, 0o644)
+    atomic_file.keep(app.extensions["settings"].home / STANDS, body, 0o644)
 
 
 def played(home: Path) -> list[str] | None:

@@ -8,13 +8,13 @@ from datetime import datetime, time, timedelta
 import httpx
 from flask import Flask
 
-from micro_projects.clockwork import tick
 from micro_projects.demo.casting import LIANHUA, Cast
 from micro_projects.demo.visitor import Page, Visitor
 from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.clock import KeptClock, ManualClock
-from micro_projects.web.show import ZONE
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import ZONE
 
 Say = Callable[[str], object]
 

@@ -12,13 +12,13 @@ from pathlib import Path
 import httpx
 from werkzeug.serving import make_server
 
-from micro_projects import migrating
 from micro_projects.demo.founding import found
 from micro_projects.demo.snapshot import PASSWORD
 from micro_projects.demo.stage import Say, Stage
 from micro_projects.demo.year import Year
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.ops import migrations
 from micro_projects.settings import from_environment
 
 START = datetime.fromisoformat("2026-01-12T09:00+08:00")
@@ -26,7 +26,7 @@ START = datetime.fromisoformat("2026-01-12T09:00+08:00")
 
 def tour(say: Say) -> int:
     """Play it; 0 when every step was taken and doctor finds nothing wrong with it."""
-    from micro_projects.doctor import examine
+    from micro_projects.ops.doctor import examine
 
     began = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="micro-projects-tour-") as folder:
@@ -51,7 +51,7 @@ def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[
     """A founded application in `folder`, served on a free port of this machine, and the stage before it."""
     from micro_projects.app import create_app
     from micro_projects.community.people.actions import hash_password
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     environment = {"MICRO_PROJECTS_HOME": str(folder), "MICRO_PROJECTS_DEMO": "1"}
     if database_url:
@@ -60,7 +60,7 @@ def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[
     app = create_app(from_environment(environment), clock)
     password = hash_password(PASSWORD)
     with app.app_context():
-        migrating.upgrade(db.engine)
+        migrations.upgrade(db.engine)
         with act() as now:
             found(now, password)
     logging.getLogger("werkzeug").setLevel(logging.ERROR)

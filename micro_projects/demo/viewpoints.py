@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from micro_projects.demo.stage import Stage
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 QUESTION = "电动自行车该不该进楼道？"
 ABOUT = "去年冬天楼道里起过一次火。社区想先听听大家怎么想，再请人提方案。"

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from micro_projects.demo.executing import Work
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.stage import Stage
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def visit(stage: Stage, work: Work) -> None:

@@ -24,7 +24,7 @@ from micro_projects.demo import (
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
 from micro_projects.demo.stage import Stage
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 FIRST_DAYS = {
     "proposing_from": 14,

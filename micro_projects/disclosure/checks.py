@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.db.query_cache import another
 from micro_projects.disclosure.log.disclosing import part_hash
 from micro_projects.disclosure.log.models import (
     ContentPart,
@@ -33,10 +34,9 @@ from micro_projects.disclosure.sheets.checks import CHECKS as SHEET_CHECKS
 from micro_projects.disclosure.signing.checks import CHECKS as LOG_CHECKS
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical, lot
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import merkle
-from micro_projects.statements import another
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.messages import fill
 
 GATES, LOG, DISCLOSED = "2 gates", "10 log", "12 disclosed"
 Parts = dict[int, dict[str, ContentPart]]

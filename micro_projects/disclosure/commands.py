@@ -22,7 +22,7 @@ from micro_projects.disclosure.signing.queries import Head
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.tlog import note
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 @click.command()

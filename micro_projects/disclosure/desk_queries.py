@@ -10,14 +10,14 @@ from sqlalchemy import Executable, case, exists, func, or_, select, true
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST
-from micro_projects.statements import built_once, in_or_below
+from micro_projects.kernel.hooks import calls
 
 ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
 

@@ -24,7 +24,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.redactions.jobs import JOBS as REDACTION_JOBS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.kernel.subject import Subject
 
 HANDLERS_IN_A_TICK = 3

@@ -29,7 +29,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds.models import Allocation, Round, RoundProject
 

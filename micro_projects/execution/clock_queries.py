@@ -10,6 +10,7 @@ from sqlalchemy import Select, Text, cast, exists, or_, select
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.journal.waiting import Day, Moment
+from micro_projects.db.query_cache import fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.ending.retention_queries import ASKED_WITHIN
@@ -29,7 +30,6 @@ from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import BEING_ACCEPTED, REPORTED
 from micro_projects.execution.project.waiting import OF_RUNNING
 from micro_projects.extensions import db
-from micro_projects.statements import fixed
 
 
 def to_report(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:

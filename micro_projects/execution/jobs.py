@@ -17,11 +17,11 @@ from micro_projects.execution.project import overdue_actions, queries
 from micro_projects.execution.project.models import Award, Mending, Project, Wait
 from micro_projects.execution.project.rules import REPORTED
 from micro_projects.extensions import db
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.due import Due, Job
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.web.formatting import ZONE
 
 
 def progress(now: datetime) -> Iterator[Due]:
@@ -109,7 +109,7 @@ def destroy_key(due: Due, now: datetime) -> None:
     """Overwrite one and remove it; asked again under the lock, for an invitation being made has its key first."""
     for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):
         if file.name == due.key:
-            kept_file.shred(file)
+            atomic_file.shred(file)
 
 
 JOBS = (

@@ -23,7 +23,7 @@ from micro_projects.execution.project.page_queries import MilestoneLine, Whole
 from micro_projects.execution.project.rules import RUNNING
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import may
-from micro_projects.web.show import ZONE, moment
+from micro_projects.web.formatting import ZONE, moment
 
 
 @dataclass(frozen=True, slots=True)

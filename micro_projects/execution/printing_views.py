@@ -16,24 +16,24 @@ from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
-from micro_projects.web import paper
 from micro_projects.web.access import allow
-from micro_projects.web.paper import Data, Document
-from micro_projects.web.show import ZONE, day
+from micro_projects.web.formatting import ZONE, day
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Data, Document
 
 
 @bp.get("/projects/<code>/contract.pdf")
 @allow("project.read")
 def contract_pdf(code: str) -> Any:
     """The contract's summary: what, how much, by whom, until when; nobody's private data."""
-    return paper.printed(lambda: _contract(page_queries.whole(code)), f"{code}-contract")
+    return documents.printed(lambda: _contract(page_queries.whole(code)), f"{code}-contract")
 
 
 @bp.get("/projects/<code>/acceptance.pdf")
 @allow("project.read")
 def acceptance_pdf(code: str) -> Any:
     """The acceptance's check-list, to be filled in on the spot."""
-    return paper.printed(lambda: _acceptance(page_queries.whole(code)), f"{code}-acceptance")
+    return documents.printed(lambda: _acceptance(page_queries.whole(code)), f"{code}-acceptance")
 
 
 def _in_force(whole: Whole) -> Contract:
@@ -63,7 +63,7 @@ def _contract(whole: Whole) -> Document:
     ]
     rows = [[m.number, m.title, m.evidence, m.weight, m.amount, day(m.due_on)] for m in parts]
     pieces = [
-        paper.lead(
+        documents.lead(
             _(
                 "“%(title)s”由%(firm)s承接，合同金额%(amount)s，%(start)s开工，%(end)s前完工。",
                 title=project.title,
@@ -73,7 +73,7 @@ def _contract(whole: Whole) -> Document:
                 end=day(contract.ends_on),
             )
         ),
-        paper.facts(
+        documents.facts(
             [
                 *_head(whole),
                 (_("合同编号"), contract.number),
@@ -91,9 +91,9 @@ def _contract(whole: Whole) -> Document:
                 (_("工期"), f"{day(contract.starts_on)} — {day(contract.ends_on)}"),
             ]
         ),
-        paper.table(_("节点和付款计划"), columns, rows),
+        documents.table(_("节点和付款计划"), columns, rows),
         *_varied(contract),
-        paper.prose(
+        documents.prose(
             _("联系人、电话和账号等个人和账户信息已遮盖。合同由街道签订，原件可到社区服务窗口查阅。")
         ),
     ]
@@ -123,7 +123,7 @@ def _varied(contract: Contract) -> list[Data]:
         (_("理由"), "text"),
     ]
     rows = [[_("第%(n)d号变更", n=v.number), v.amount, v.days, v.reason_told] for v in done]
-    return [paper.table(_("已生效的变更"), columns, rows)]
+    return [documents.table(_("已生效的变更"), columns, rows)]
 
 
 def _acceptance(whole: Whole) -> Document:
@@ -138,13 +138,15 @@ def _acceptance(whole: Whole) -> Document:
         (_("说明"), "blank"),
     ]
     pieces = [
-        paper.lead(_("到现场逐项查看，在“合格”或“不合格”里打勾；有一项不合格，就退回整改。")),
-        paper.facts(
+        documents.lead(_("到现场逐项查看，在“合格”或“不合格”里打勾；有一项不合格，就退回整改。")),
+        documents.facts(
             [*_head(whole), (_("合同编号"), contract.number), (_("计划完工"), day(contract.ends_on))]
         ),
-        paper.table("", columns, [[n, text, "□", "□", ""] for n, text in enumerate(items, 1)], by_hand=True),
-        paper.blanks(_("其他情况"), 3),
-        paper.signatures([_("居民监督员"), _("承接单位"), _("管养单位"), _("街道专员"), _("日期")]),
+        documents.table(
+            "", columns, [[n, text, "□", "□", ""] for n, text in enumerate(items, 1)], by_hand=True
+        ),
+        documents.blanks(_("其他情况"), 3),
+        documents.signatures([_("居民监督员"), _("承接单位"), _("管养单位"), _("街道专员"), _("日期")]),
     ]
     return Document(_("验收清单"), whole.place_name, project.code, _at(whole, contract), pieces)
 

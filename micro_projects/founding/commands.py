@@ -23,9 +23,9 @@ from micro_projects.founding.template import template
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables import LARGEST, read_workbook
-from micro_projects.web.acting import act, now
-from micro_projects.web.show import ZONE
-from micro_projects.web.tables import TOLD, told_in
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.import_feedback import TOLD, told_in
+from micro_projects.web.transactions import act, now
 
 
 @click.command("found")

@@ -16,7 +16,7 @@ from micro_projects.community.people.rules import WINDOW, wait
 from micro_projects.founding import rules
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.acting import counting
+from micro_projects.web.transactions import counting
 
 _FILE = "founding_code"
 _OPENED = "founding"

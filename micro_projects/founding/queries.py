@@ -29,7 +29,7 @@ from micro_projects.founding import reading, rules, sheets
 from micro_projects.founding.plan import Member, Office, Plan, Remark
 from micro_projects.kernel.refusal import Refusal
 from micro_projects.tables import Workbook
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 district = places.district
 

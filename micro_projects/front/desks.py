@@ -15,13 +15,13 @@ from micro_projects.front.links import link
 from micro_projects.front.place_names import called
 from micro_projects.front.progress import progress
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.life import OF_ANY_CYCLE, STEPS, TONES
-from micro_projects.web.language import language
-from micro_projects.web.sentence import Sentence, fill
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.messages import Sentence, fill
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
 _COMING = 5

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.front import pages, rules
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
 
 MOST = 3
 """Of what is open in the community; then come one's letters, or the way in, and somebody to ask."""

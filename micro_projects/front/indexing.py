@@ -8,8 +8,8 @@ from typing import Any
 
 from sqlalchemy import delete, select
 
-from micro_projects import bulk
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import ContentPart, Notice
 from micro_projects.disclosure.redactions.models import Redaction

@@ -10,7 +10,7 @@ from sqlalchemy import Text, cast, exists, select
 from micro_projects.community.journal.models import DueWork
 from micro_projects.extensions import db
 from micro_projects.front import indexing
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.lists.models import ListEdition
 
 LIST = "search.list"

@@ -17,15 +17,15 @@ from micro_projects.community.people.own_data import rules
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.people.rules import ROLES
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import queries as exchange
 from micro_projects.neighbourhood.exchange.models import Need
-from micro_projects.neighbourhood.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
-from micro_projects.statements import built_once
 from micro_projects.supervision.audits.acts.words import WORDS
 
 WRITTEN = {

@@ -44,7 +44,7 @@ from micro_projects.voting.rounds import queries as voting
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import RUNNING
 from micro_projects.web.access import may
-from micro_projects.web.language import language
+from micro_projects.web.i18n.locale import language
 from micro_projects.web.paging import SIZE, after_id, page
 
 T = TypeVar("T")

@@ -22,8 +22,8 @@ from micro_projects.proposals.proposal import showing as proposal_showing
 from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.show import last_minute, named
-from micro_projects.web.typesetting import drawn_code, picture, typeset
+from micro_projects.web.formatting import last_minute, named
+from micro_projects.web.pdf.render import drawn_code, picture, typeset
 
 NO_SUCH_KIND = Refusal(
     "nothing_to_pass_on",

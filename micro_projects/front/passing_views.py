@@ -9,9 +9,9 @@ from flask import Response, render_template
 from micro_projects.front import passing_on
 from micro_projects.front.blueprint import bp
 from micro_projects.web.access import allow
-from micro_projects.web.acting import now
-from micro_projects.web.paper import pdf
-from micro_projects.web.seats import seat
+from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.pdf.documents import pdf
+from micro_projects.web.transactions import now
 
 
 @bp.get("/pass-on/<kind>/<code>")

@@ -7,7 +7,7 @@ from sqlalchemy import func, select
 
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.web.language import language
+from micro_projects.web.i18n.locale import language
 
 
 def called(name: str | None) -> str:

@@ -23,7 +23,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.show import ZONE, named, short_day
+from micro_projects.web.formatting import ZONE, named, short_day
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,6 +26,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.station_rules import Posted, Window
+from micro_projects.db.query_cache import built_once, starts_with
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
@@ -34,11 +35,10 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import HOLDING
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import HOLDING
 from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.proposals.listing.queries import select_counts
-from micro_projects.statements import built_once, starts_with
 from micro_projects.voting.rounds.models import Round
 
 GATES = ("C1", "D1", "D2", "D3")

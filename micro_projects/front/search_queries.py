@@ -7,9 +7,9 @@ from collections.abc import Collection, Sequence
 from sqlalchemy import Select, exists, select, union_all
 from sqlalchemy.orm import aliased
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.front.models import SearchEntry, SearchTerm
-from micro_projects.statements import built_once
 
 
 def search(terms: Sequence[str], kind: str, path: str, before: int, limit: int) -> Sequence[SearchEntry]:

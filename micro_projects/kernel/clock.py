@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Protocol
 from zoneinfo import ZoneInfo
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 
 YEARS = range(1900, 2200)
 """What a date that somebody types may lie in."""
@@ -90,7 +90,7 @@ class KeptClock:
     def set(self, at: datetime) -> None:
         """It is `at` now, earlier or later: for a story that is loaded or goes on."""
         offset = _utc(at) - datetime.now(UTC)
-        kept_file.keep(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
+        atomic_file.keep(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
 
     def move_to(self, at: datetime) -> None:
         """Go to `at`, if that is later than now."""

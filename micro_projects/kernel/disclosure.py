@@ -23,7 +23,7 @@ class DisclosureKind:
 
 
 class Kinds:
-    """The register of kinds, filled from every package when the application is put together (packages.py)."""
+    """The register of kinds, filled from every package when the application is put together (registry.py)."""
 
     def __init__(self) -> None:
         self._kinds: dict[str, DisclosureKind] = {}

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.sealing import PrivateKey
 
 
@@ -27,7 +27,7 @@ class KeyPairs:
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         key = PrivateKey.generate()
         public_key = bytes(key.public_key)
-        kept_file.keep(self.path(public_key), key.encode())
+        atomic_file.keep(self.path(public_key), key.encode())
         return public_key
 
     def private(self, public_key: bytes) -> PrivateKey | None:

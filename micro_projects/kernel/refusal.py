@@ -1,6 +1,6 @@
 """A refusal (不予办理) is a value: a code, why in plain words, and what to do next.
 
-The words are Chinese message ids; `web.refusals` translates them. ``N_`` only marks a string for
+The words are Chinese message ids; `web.errors` translates them. ``N_`` only marks a string for
 extraction, so that the kernel needs no translation library.
 """
 
@@ -28,7 +28,7 @@ class Refusal:
 
 
 class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
-    """Raised by `require`; `web.refusals` shows it as a page, the API as problem+json."""
+    """Raised by `require`; `web.errors` shows it as a page, the API as problem+json."""
 
     def __init__(self, refusal: Refusal, **facts: Any) -> None:
         super().__init__(refusal.code)

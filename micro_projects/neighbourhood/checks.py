@@ -8,8 +8,8 @@ from sqlalchemy import exists, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
-from micro_projects.neighbourhood.models import Matter, MatterTurn
+from micro_projects.kernel.check_result import Finding
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
 
 CHECK = "9 three people"
 

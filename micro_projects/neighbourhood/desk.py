@@ -8,16 +8,16 @@ from typing import Any
 from sqlalchemy import Executable, Select, exists, literal, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.exchange import desk as exchange
 from micro_projects.neighbourhood.mediation import desk as mediation
 from micro_projects.neighbourhood.mediation import sealing
-from micro_projects.neighbourhood.models import Matter, MatterTurn
-from micro_projects.statements import built_once
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
 
 LOOK = N_("“%(title)s”：没有登录的人反映了问题，看一眼能不能公开")
 ANSWER = {

@@ -6,8 +6,8 @@ from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import disclosures as exchange
 from micro_projects.neighbourhood.lists.rules import KINDS as LISTS
-from micro_projects.neighbourhood.rules import KINDS as MATTERS
-from micro_projects.neighbourhood.rules import OFFICES, STATES
+from micro_projects.neighbourhood.service_requests.rules import KINDS as MATTERS
+from micro_projects.neighbourhood.service_requests.rules import OFFICES, STATES
 
 KINDS = (
     DisclosureKind(

@@ -8,12 +8,12 @@ from datetime import datetime
 from micro_projects.community.journal.waiting import any_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
-from micro_projects.neighbourhood import clock_actions, forgetting, queries
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.exchange import jobs as exchange
 from micro_projects.neighbourhood.indicators import jobs as indicators
 from micro_projects.neighbourhood.mediation import jobs as mediation
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests import clock_actions, forgetting, queries
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions, signals
 
 TOGETHER = 15

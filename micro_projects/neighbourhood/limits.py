@@ -12,8 +12,8 @@ from micro_projects.community.journal.waiting import NOW, Moment
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.due import Due, Job
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.web.formatting import ZONE
 
 
 def whole_days(now: datetime, days: timedelta) -> datetime:

@@ -11,7 +11,7 @@ from micro_projects.community.files.preparing import taken
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
@@ -26,12 +26,12 @@ from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, adding, me, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.once import taken_back
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.idempotency import taken_back
+from micro_projects.web.optimistic_lock import mark, require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.unchanged import mark, require_unchanged, shows
+from micro_projects.web.transactions import act, adding, me, me_or_none, now
 
 
 @bp.before_app_request

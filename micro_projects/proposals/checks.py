@@ -12,7 +12,7 @@ from micro_projects.disclosure import checks as disclosure_checks
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.proposals.listing import queries as listing
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import (

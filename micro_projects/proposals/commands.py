@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from micro_projects.proposals.similar import actions as similar_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 @click.command("index-similar")

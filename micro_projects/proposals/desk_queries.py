@@ -12,6 +12,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import built_once, in_or_below, starts_with
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -24,7 +25,6 @@ from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NA
 from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.page_queries import apart_from
-from micro_projects.statements import built_once, in_or_below, starts_with
 
 PREPARE = N_("准备初审：%(title)s")
 SCREEN = N_("初审：%(title)s")

@@ -23,9 +23,10 @@ from sqlalchemy import (
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import another
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
@@ -34,7 +35,6 @@ from micro_projects.proposals.told_queries import d3_let_go as d3_let_go
 from micro_projects.proposals.told_queries import is_told as is_told
 from micro_projects.proposals.told_queries import let_go as let_go
 from micro_projects.proposals.told_queries import told as told
-from micro_projects.statements import another
 
 
 class Waiting(NamedTuple):

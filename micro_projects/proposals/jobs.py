@@ -11,7 +11,7 @@ from micro_projects.community.places.queries import calendar
 from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.periods.queries import unsettled
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing, told_queries
 from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.proposal import actions, disclosure_actions, lost_days, queries, rules

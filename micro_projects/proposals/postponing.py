@@ -17,9 +17,9 @@ from micro_projects.disclosure.log.queries import holding
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.proposals.listing.models import SOME, ProposalCount
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 _PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
 _NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")

@@ -18,12 +18,12 @@ from sqlalchemy import (
 )
 
 from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once
 
 
 def told(kind: str) -> ColumnElement[bool]:

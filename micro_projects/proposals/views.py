@@ -12,7 +12,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.objections import holds
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import line
 from micro_projects.proposals import due_queries, late
@@ -34,8 +34,8 @@ from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me_or_none, now
-from micro_projects.web.unchanged import shows
+from micro_projects.web.optimistic_lock import shows
+from micro_projects.web.transactions import me_or_none, now
 
 WORDS = {
     "kinds": KINDS,

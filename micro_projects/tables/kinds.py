@@ -12,8 +12,8 @@ from functools import partial
 from typing import Any
 
 from micro_projects.kernel import text
-from micro_projects.kernel.contacts import RESIDENT_ID
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.columns import Kind, Written, Wrong, other_unit, without_limit
 from micro_projects.tables.workbook import Value

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import headings, spreadsheet
 from micro_projects.tables.columns import Column, Table, Written, Wrong, plain
 from micro_projects.tables.headings import Headings
+from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.workbook import Value, Workbook
 
 TOO_MANY_ROWS = Refusal(

@@ -7,8 +7,8 @@ import io
 from collections.abc import Iterable, Sequence
 from decimal import Decimal
 
-from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
+from micro_projects.tables import rows
 from micro_projects.tables.saving import saved
 
 Cell = str | Money
@@ -31,7 +31,7 @@ def as_csv(headings: Sequence[str], rows: Iterable[Sequence[Cell]], encoding: st
 
 
 def _text(cell: str) -> str:
-    return f"\t{cell}" if cell.isdigit() and len(cell) > LONGEST else csv_file.quoted(cell)
+    return f"\t{cell}" if cell.isdigit() and len(cell) > LONGEST else rows.quoted(cell)
 
 
 def as_xlsx(headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:

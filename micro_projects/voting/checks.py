@@ -15,7 +15,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import merkle
 from micro_projects.proposals.checks import RESOLVED
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion

@@ -12,7 +12,7 @@ from micro_projects.community.journal.queries import moved_lately
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.voting.freezing import actions as freeze_actions
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.keepers import jobs as keeper_jobs

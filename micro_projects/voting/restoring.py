@@ -13,7 +13,7 @@ from micro_projects.voting.reconciliation.actions import move_void
 from micro_projects.voting.rounds import keys, queries, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.telling import RESULT_IS_NEWS
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 AGAIN = N_(
     "%(place)s的居民投票：系统恢复到了%(since)s的备份，之后投的、改的票没有留下。那以后投过的，请在截止前再投一次。"

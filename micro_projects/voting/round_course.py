@@ -12,8 +12,8 @@ from flask_babel import gettext as _
 from sqlalchemy import Select, and_, exists, select
 
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 from micro_projects.voting.freezing.queries import lacks_money, roll_until
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.opening import progress

@@ -19,13 +19,13 @@ from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import paper
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import me, me_or_none, now
-from micro_projects.web.answering import handle_form
+from micro_projects.web.errors import words
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.pdf import documents
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import words
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/c/<place>/<int:year>/rounds")
@@ -111,7 +111,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
 @allow("round.read")
 def specimen(code: str) -> Any:
     """The ballot's specimen on paper."""
-    return paper.printed(lambda: printing.specimen(queries.round_or_404(code)), f"{code}-ballot")
+    return documents.printed(lambda: printing.specimen(queries.round_or_404(code)), f"{code}-ballot")
 
 
 @bp.post("/rounds/<code>/void")

@@ -8,11 +8,11 @@ from datetime import datetime, timedelta
 from sqlalchemy import ColumnElement, Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import TO_PRINT
 from micro_projects.voting.entry import queries as entry_queries

@@ -20,14 +20,14 @@ from wtforms.i18n import messages_path
 from wtforms.validators import DataRequired, InputRequired, Length, StopValidation, ValidationError
 from wtforms.widgets import TextInput
 
-from micro_projects.kernel import contacts, text
+from micro_projects.kernel import pii, text
 from micro_projects.kernel.clock import YEARS as YEARS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web import show
-from micro_projects.web.acting import now
-from micro_projects.web.language import LOCALES, catalogue, language
-from micro_projects.web.refusals import line
+from micro_projects.web import formatting
+from micro_projects.web.errors import line
+from micro_projects.web.i18n.locale import LOCALES, catalogue, language
+from micro_projects.web.transactions import now
 
 YEARS_AHEAD = {datetime: 1, date: 6}
 """An appointment or a term that lies further is a wrong year, for which everybody would wait."""
@@ -90,7 +90,7 @@ def _is_far(typed: object) -> bool:
     if not isinstance(typed, date):
         return False
     day = typed.date() if isinstance(typed, datetime) else typed
-    return day > now().astimezone(show.ZONE).date() + timedelta(days=366 * YEARS_AHEAD[type(typed)])
+    return day > now().astimezone(formatting.ZONE).date() + timedelta(days=366 * YEARS_AHEAD[type(typed)])
 
 
 def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
@@ -183,18 +183,21 @@ def at_most(n: int) -> Length:
 def public(_form: Any, field: Field) -> None:
     """For words that everybody will read, at once or later: they hold nobody's mobile or identity number."""
     try:
-        contacts.require_none(field.data or "")
+        pii.require_none(field.data or "")
     except Refused as refused:
         raise ValidationError(line(refused)) from refused
 
 
 def between(field: Field, first: datetime, last: datetime) -> None:
     """The day in `field` lies between what is known: a wrong year would stand in the public log for good."""
-    since, until = (at.astimezone(show.ZONE).date() for at in (first, last))
+    since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
     def check(_form: Any, typed: Field) -> None:
         if typed.data and not since <= typed.data <= until:
-            days = {"first": show.day(since, weekday=False), "last": show.day(until, weekday=False)}
+            days = {
+                "first": formatting.day(since, weekday=False),
+                "last": formatting.day(until, weekday=False),
+            }
             raise ValidationError(_l("请核对日期：应当在%(first)s到%(last)s之间。", **days))
 
     field.validators = [*field.validators, check]

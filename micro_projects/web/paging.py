@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar
 
 from flask import request
 
-from micro_projects.web.numbers import whole
+from micro_projects.web.converters import whole
 
 SIZE = 30
 Row = TypeVar("Row")

@@ -19,13 +19,13 @@ from typing import Any
 from flask import Flask, current_app, g, redirect, request
 from itsdangerous import BadSignature, URLSafeTimedSerializer
 
-from micro_projects.kernel import canonical, contacts, text
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel import canonical, pii, text
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused
-from micro_projects.web.acting import act, me_or_none
-from micro_projects.web.once import FIRST, ONCE, PAGE
+from micro_projects.web.i18n.messages import Sentence
+from micro_projects.web.idempotency import FIRST, ONCE, PAGE
 from micro_projects.web.security import referring_path, same_site
-from micro_projects.web.sentence import Sentence
+from micro_projects.web.transactions import act, me_or_none
 
 SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
 """Fields of the page that shows: the digest, the button that goes back, the page one came from."""
@@ -146,12 +146,10 @@ def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
 
 def _without_numbers(would: Sequence[WouldPublish]) -> None:
     """Refused when a telephone or identity number that somebody typed would be published."""
-    typed = [
-        one for name, said in request.form.items() if name not in _OURS for one in contacts.numbers(said)
-    ]
+    typed = [one for name, said in request.form.items() if name not in _OURS for one in pii.numbers(said)]
     if typed:
-        public = contacts.bare(canonical.dump([one.told() for one in would]).decode())
-        contacts.require_none(*(number for number in typed if number in public))
+        public = pii.bare(canonical.dump([one.told() for one in would]).decode())
+        pii.require_none(*(number for number in typed if number in public))
 
 
 def _were_read(would: Sequence[WouldPublish], read: Sequence[str]) -> bool:

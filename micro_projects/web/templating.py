@@ -11,7 +11,7 @@ from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
-from micro_projects.web.language import Counted, catalogue, language
+from micro_projects.web.i18n.locale import Counted, catalogue, language
 
 
 @pass_eval_context

@@ -1,4 +1,4 @@
-// A plain document: its pieces one after the other (micro_projects/web/paper.py).
+// A plain document: its pieces one after the other (micro_projects/web/pdf/documents.py).
 #import "_frame.typ": *
 #show: sheet.with()
 

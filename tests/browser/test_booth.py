@@ -15,7 +15,7 @@ from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import open_round
 from support.databases import Databases
 from support.voting import Story

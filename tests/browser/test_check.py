@@ -146,8 +146,8 @@ def world(app: Flask, founded: Founded) -> World:
     from micro_projects.disclosure.log.models import ContentPart
     from micro_projects.disclosure.signing.signer import sign_due
     from micro_projects.extensions import db
-    from micro_projects.web.acting import act
-    from micro_projects.web.sentence import say
+    from micro_projects.web.i18n.messages import say
+    from micro_projects.web.transactions import act
 
     with app.app_context():
         place = founded.place()

@@ -10,7 +10,7 @@ from micro_projects.community.people import actions as people
 from micro_projects.community.people.activation import actions
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -22,7 +22,7 @@ from micro_projects.execution.project.models import MilestoneCheck
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import axe
 from support.browser import OLDER
 from support.founded import PASSWORD

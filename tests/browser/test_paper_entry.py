@@ -13,7 +13,7 @@ from micro_projects.demo.founding import found
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.voting.paper.models import PaperEntry
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import axe, papers
 from support.voting import Story
 

@@ -16,13 +16,13 @@ from flask import Flask
 from config import Settings
 from makers.cycles import opened
 from micro_projects.app import TICK_MARK, create_app
-from micro_projects.clockwork import Beat, keep_pace, run, tick
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from micro_projects.community.journal.queries import history
 from micro_projects.community.people.vault import Vault
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock, SystemClock
-from micro_projects.kernel.steady import MOST, Noted, Steady, counted, is_synchronised, leap
+from micro_projects.kernel.clock_jump import MOST, Noted, Steady, counted, is_synchronised, leap
+from micro_projects.server.scheduler import Beat, keep_pace, run, tick
 from support.client import Client
 
 MONDAY = datetime.fromisoformat("2026-03-02T09:00+08:00")

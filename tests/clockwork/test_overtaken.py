@@ -9,7 +9,6 @@ import pytest
 
 from makers.council import Council
 from makers.proposals import Story
-from micro_projects.clockwork import MOST_ROUNDS, done_work, tick
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
@@ -20,7 +19,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import MOST_ROUNDS, done_work, tick
+from micro_projects.web.transactions import act
 from support.overtaken import carry_out, job_of, overtaken
 
 pytestmark = [

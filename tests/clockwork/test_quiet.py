@@ -9,9 +9,9 @@ from datetime import timedelta
 from flask import Flask
 from sqlalchemy import event
 
-from micro_projects import clockwork
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.server import scheduler
 
 LARGE = {"person", "person_key", "person_secret", "roll_entry", "roll_clue", "letter", "journal", "log_entry"}
 LARGE |= {"notice", "lot", "minutes", "posting", "subject"}
@@ -23,10 +23,10 @@ ALL_OF_A_SORT = re.compile(r"^SCAN (?!CONSTANT|\(subquery)|\((kind|subject_kind|
 
 def plan() -> list[tuple[int, int, int, str]]:
     """How SQLite answers the question whether anything is due: each step's number, that of its parent, its words."""
-    clockwork.awake()
+    scheduler.awake()
     asked: list[tuple[str, object]] = []
     event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append((said[2], said[3])))
-    clockwork.awake()
+    scheduler.awake()
     question, told = max(asked, key=lambda one: len(one[0]))
     return db.session.connection().exec_driver_sql(f"EXPLAIN QUERY PLAN {question}", told).all()
 
@@ -52,8 +52,8 @@ def test_what_is_asked_for_each_row_is_asked_while_few_tables_are_open(inside: F
 
 
 def test_open_cycles_are_gone_through_before_anything_else(inside: Flask) -> None:
-    told, _question, _names = clockwork._among("sqlite")
-    of_cycles = ["cycle.state = " in str(clockwork._there(job)) for job in told]
+    told, _question, _names = scheduler._among("sqlite")
+    of_cycles = ["cycle.state = " in str(scheduler._there(job)) for job in told]
     assert of_cycles[0]
     assert of_cycles == sorted(of_cycles, reverse=True)
 
@@ -75,7 +75,7 @@ def test_what_past_years_are_done_with_is_passed_by(inside: Flask) -> None:
 
 
 def test_where_nothing_was_due_it_is_asked_again_after_a_change_or_in_the_next_hour(inside, clock) -> None:
-    due_of, hour = inspect.unwrap(clockwork.due_of), clock.now().replace(minute=0, second=0)
+    due_of, hour = inspect.unwrap(scheduler.due_of), clock.now().replace(minute=0, second=0)
     asked, waiting, newest = [], [], [1]
     job = Job("years", lambda at: asked.append(at) or waiting, print, turns_on=lambda _at: newest[0])
 

@@ -10,12 +10,12 @@ from click.testing import CliRunner
 from sqlalchemy.exc import NoResultFound
 
 from makers.cycles import opened
-from micro_projects.clockwork import RELIED_ON, Unasked, done_work, jobs, tick
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.journal.queries import history
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import RELIED_ON, Unasked, done_work, jobs, tick
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 

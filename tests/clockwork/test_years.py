@@ -12,10 +12,10 @@ from itertools import count
 import pytest
 from flask import Flask
 
-from micro_projects import clockwork
 from micro_projects.extensions import db
+from micro_projects.server import scheduler
 from micro_projects.supervision.audits.flags.queries import same_origin
-from micro_projects.web.acting import now
+from micro_projects.web.transactions import now
 from support.statements import counted
 
 pytestmark = pytest.mark.integration
@@ -81,7 +81,7 @@ def put(numbers: range, tables: dict[str, dict[str, object]]) -> None:
 
 def due() -> list[tuple[str, str]]:
     """What a tick finds, without the tests' own second look."""
-    awake, due_of = inspect.unwrap(clockwork.awake), inspect.unwrap(clockwork.due_of)
+    awake, due_of = inspect.unwrap(scheduler.awake), inspect.unwrap(scheduler.due_of)
     return [(job.name, one.key) for job in awake() for one in due_of(job, now())]
 
 
@@ -108,7 +108,7 @@ def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str
 
 def steps_for_each(name: str, tables: dict[str, dict[str, object]]) -> float:
     """What it costs a kind of work to pass one more of these by."""
-    (job,) = (one for one in clockwork.jobs() if one.name == name)
+    (job,) = (one for one in scheduler.jobs() if one.name == name)
     put(range(1, 3), tables)
     few = steps(lambda: list(job.due(now())))
     put(range(3, 103), tables)
@@ -172,7 +172,7 @@ def test_an_open_cycle_with_nothing_due_costs_every_tick_few_steps(inside: Flask
     most, tables = WAITING[what]
 
     def of_cycles() -> list[str]:
-        awake = inspect.unwrap(clockwork.awake)()
+        awake = inspect.unwrap(scheduler.awake)()
         return [job.name for job in awake if job.name.startswith(("cycle.", "proposal.", "round.freeze"))]
 
     put(range(1, 3), tables)
@@ -199,7 +199,7 @@ ANALYZE notice, notice_subject, posting_report
 @pytest.mark.postgres
 @pytest.mark.parametrize("plans", ["force_generic_plan", "force_custom_plan"])
 def test_postgresql_reads_no_notice_of_past_years(inside: Flask, plans: str) -> None:
-    ask, awake = db.session.connection().exec_driver_sql, inspect.unwrap(clockwork.awake)
+    ask, awake = db.session.connection().exec_driver_sql, inspect.unwrap(scheduler.awake)
     ask(f"SET LOCAL session_replication_role = replica; SET LOCAL plan_cache_mode = {plans}; {YEARS}")
     read = "SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_xact_user_tables WHERE starts_with(relname, 'notice')"
     for _ in range(3):  # from then on the statement is prepared
@@ -212,9 +212,9 @@ def test_postgresql_reads_no_notice_of_past_years(inside: Flask, plans: str) -> 
 
 def test_what_several_kinds_of_work_turn_on_is_read_once(inside: Flask) -> None:
     put(range(1, 3), OVER["rounds"] | OVER["questions"])
-    clockwork.tick(inside)
+    scheduler.tick(inside)
     with counted() as asked:
-        assert clockwork.tick(inside) == 0
+        assert scheduler.tick(inside) == 0
     moved = [one for one in asked if one.startswith("SELECT id, ")]
     assert len(moved) == len(set(moved)) == 2
 
@@ -229,7 +229,7 @@ def test_the_auditor_reads_nothing_that_was_done_for_others_years_ago(inside: Fl
 
 def test_what_was_done_about_questions_is_not_read_while_none_waits(inside: Flask) -> None:
     put(range(1, 3), OVER["questions"])
-    jobs = [job for job in clockwork.jobs() if job.name.startswith("deliberation.answer_")]
+    jobs = [job for job in scheduler.jobs() if job.name.startswith("deliberation.answer_")]
     with counted() as asked:
         assert [list(job.due(now())) for job in jobs] == [[], []]
     assert len(asked) == 2

@@ -12,7 +12,6 @@ from makers.counter import give
 from makers.projects import Works
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
@@ -25,11 +24,12 @@ from micro_projects.execution.procurement.award_actions import award
 from micro_projects.execution.project.queries import contractor_of
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
-from micro_projects.neighbourhood import page_queries
+from micro_projects.neighbourhood.service_requests import page_queries
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 from support.walker import Walker

@@ -13,7 +13,6 @@ from makers.cycles import opened
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
@@ -28,12 +27,13 @@ from micro_projects.deliberation.forums import queries as forum_queries
 from micro_projects.disclosure.log import lots
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import actions as screening
 from micro_projects.proposals.versions import queries as versions
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 

@@ -13,8 +13,8 @@ from micro_projects.community.people.roll import actions as roll
 from micro_projects.community.people.roll.resident_actions import Details, add_resident
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import queries
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

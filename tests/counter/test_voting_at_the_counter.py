@@ -9,7 +9,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 from support.voting import Story

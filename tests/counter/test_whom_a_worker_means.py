@@ -15,7 +15,7 @@ from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import clues, search
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Second
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:

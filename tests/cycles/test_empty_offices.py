@@ -10,7 +10,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions, desk, queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.demo.founding import OTHER
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office

@@ -9,9 +9,9 @@ from makers.proposals import Story
 from micro_projects.cycles import jobs
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.due import Due
+from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -12,7 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles import desk
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import takes_office

@@ -10,7 +10,7 @@ import pytest
 from makers.cycles import opened
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles.pack import Pack
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -181,7 +181,7 @@ def test_the_officer_of_the_place_opens_not_the_worker(client, app, founded, clo
 
 
 def test_proposing_begins_when_the_notice_is_over_and_the_day_has_come(client, app, founded, clock):
-    from micro_projects.clockwork import tick
+    from micro_projects.server.scheduler import tick
 
     sign_in(client, "worker1")
     plan(client)

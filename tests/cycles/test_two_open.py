@@ -19,14 +19,14 @@ from micro_projects.deliberation.forums import actions as forums
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.troubles import proposing_actions, urgent_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

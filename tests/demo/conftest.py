@@ -15,15 +15,15 @@ from micro_projects.demo import filling
 @pytest.fixture
 def app(tmp_path: Path) -> Iterator[Flask]:
     """An application that took the kept demo into its empty data folder, as `serve` does."""
-    from micro_projects import migrating
     from micro_projects.app import create_app
     from micro_projects.extensions import db
+    from micro_projects.ops import migrations
     from micro_projects.settings import from_environment
 
     settings = from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / "home"), "MICRO_PROJECTS_DEMO": "1"})
     made = create_app(settings)
     with made.app_context():
-        assert filling.load(made, lambda: migrating.upgrade(db.engine))
+        assert filling.load(made, lambda: migrations.upgrade(db.engine))
         db.session.remove()
     yield made
     with made.app_context():

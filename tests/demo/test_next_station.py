@@ -8,17 +8,17 @@ from dataclasses import replace
 import pytest
 from flask import Flask
 
-from micro_projects import doctor
 from micro_projects.community.people import queries as people
 from micro_projects.demo import moving
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.kernel.clock import SystemClock
 from micro_projects.kernel.refusal import Refused
+from micro_projects.ops import doctor
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.rules import GROUNDS
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 @pytest.mark.slow

@@ -11,9 +11,8 @@ import pytest
 from click.testing import CliRunner
 from flask import Flask
 
-from micro_projects import doctor
 from micro_projects.app import TICK_MARK, create_app
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.demo import carrying_out, filling, guide, moving, stations
 from micro_projects.demo.casting import LIANHUA
 from micro_projects.demo.stage import Stage
@@ -21,8 +20,9 @@ from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.ops import doctor
 from micro_projects.settings import from_environment
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 RENEW = "renew it: .venv/bin/python scripts/snapshot.py"
 
@@ -33,8 +33,8 @@ def test_it_is_migrated_and_whole(app: Flask) -> None:
 
 
 def test_its_log_can_be_signed_further(app: Flask) -> None:
-    from micro_projects.clockwork import tick
     from micro_projects.disclosure.signing import queries
+    from micro_projects.server.scheduler import tick
 
     app.extensions["clock"].forward(timedelta(days=1))
     tick(app)

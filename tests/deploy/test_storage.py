@@ -17,15 +17,15 @@ from flask import Flask
 
 from config import Settings
 from makers.pictures import PDF, picture
-from micro_projects import keeping
-from micro_projects.commands import attach, cli
+from micro_projects.cli.main import attach, cli
 from micro_projects.community.files import actions, checks, queries, stores
 from micro_projects.community.files import storage as stored
 from micro_projects.community.files.models import File
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.ops import backup
+from micro_projects.web.transactions import act
 from support import ballot
 from support.bucket import NAME, Storage
 from support.client import Client
@@ -96,7 +96,7 @@ def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
 ) -> None:
     photo = keep(picture())
     small = stored.read(photo.token, "480")
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     assert stores.Folder(tmp_path / "copy" / "files").read(photo.token, "480") == small
 
     db.session.remove()
@@ -118,7 +118,7 @@ def test_a_restore_mends_a_damaged_file_and_names_a_damaged_copy(
     inside: Flask, keep: Callable[[bytes], File], environment: dict[str, str], tmp_path: Path
 ) -> None:
     here, there = keep(PDF).token, keep(PDF).token
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     stored.write(here, {"document": b"damaged"})
     (stores.Folder(tmp_path / "copy" / "files").place(there) / "document").write_bytes(b"damaged")
     empty = environment | {"MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{tmp_path}/empty.sqlite3"}

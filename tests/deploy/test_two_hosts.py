@@ -25,7 +25,6 @@ from sqlalchemy import inspect, select
 
 from makers.pictures import picture
 from makers.troubles import DUTIES
-from micro_projects import migrating
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import again
 from micro_projects.demo.visitor import Stuck, Visitor
@@ -34,8 +33,9 @@ from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.neighbourhood.lists import actions as lists
-from micro_projects.neighbourhood.models import MatterTurn
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests.models import MatterTurn
+from micro_projects.ops import migrations
+from micro_projects.web.transactions import act
 from support import ballot, network
 from support.bucket import Storage
 from support.founded import PASSWORD
@@ -71,7 +71,7 @@ schema.MIGRATIONS = migrating.FOLDER / "versions"
 class Host(Served):
     """One machine: what is its own lies in `home`; `release` is where its migrations are."""
 
-    release = migrating.FOLDER
+    release = migrations.FOLDER
     there: tuple[str, ...] = ()
     """What runs a command on it."""
 
@@ -176,7 +176,7 @@ def hosts(
 def later(tmp_path: Path) -> Path:
     """The migrations of the next release."""
     folder = tmp_path / "migrations"
-    shutil.copytree(migrating.FOLDER, folder, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(migrations.FOLDER, folder, ignore=shutil.ignore_patterns("__pycache__"))
     newest = max(path.name[:4] for path in (folder / "versions").glob("[0-9]*.py"))
     revision = f"{int(newest) + 1:04d}"
     (folder / "versions" / f"{revision}_later.py").write_text(NEXT.format(revision=revision, before=newest))

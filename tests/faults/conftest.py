@@ -14,10 +14,10 @@ from makers.council import Council, Waiting
 from makers.projects import Works
 from micro_projects.community.journal import actions as journal
 from micro_projects.demo.founding import Founded
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import pooler, postgres
 from support.programs import report_missing
 from support.voting import Story

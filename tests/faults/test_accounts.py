@@ -13,7 +13,6 @@ from sqlalchemy import func, select
 
 from config import Settings
 from makers.cycles import opened
-from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogEntry
@@ -21,7 +20,8 @@ from micro_projects.disclosure.signing import queries
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.ops import backup
+from micro_projects.web.transactions import act
 from support import ballot, founded
 from support.accounts import SIGNER, WEB, account, give
 from support.databases import Databases
@@ -77,7 +77,7 @@ def test_a_restore_from_a_read_only_medium(
     entries = db.session.scalar(select(func.count()).select_from(LogEntry))
     db.session.remove()
     ballot.stamp(settings.database_url)
-    keeping.back_up(inside, medium)
+    backup.back_up(inside, medium)
     for path in (medium, *medium.rglob("*")):
         path.chmod(0o555 if path.is_dir() else 0o444)
     shutil.copytree(home / "keys", new / "keys")
@@ -88,7 +88,7 @@ def test_a_restore_from_a_read_only_medium(
         )
         elsewhere = create_app(changed, clock)
         with elsewhere.app_context():
-            keeping.restore(elsewhere, medium)
+            backup.restore(elsewhere, medium)
             assert db.session.scalar(select(func.count()).select_from(LogEntry)) == entries
             db.session.remove()
             db.engine.dispose()

@@ -11,7 +11,6 @@ import pytest
 from makers.council import Council, Waiting
 from makers.pictures import picture
 from makers.projects import Works
-from micro_projects import doctor
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import checks as file_checks
 from micro_projects.community.files import queries as file_queries
@@ -25,7 +24,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import read_one_moment
 from micro_projects.kernel.tlog import note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
-from micro_projects.web.acting import act
+from micro_projects.ops import doctor
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 from support.founded import PASSWORD
 from support.meanwhile import meanwhile

@@ -16,9 +16,8 @@ from sqlalchemy import make_url, select, text
 from config import Settings
 from makers.bank import Bank
 from makers.projects import Works
-from micro_projects import doctor, keeping, migrating
 from micro_projects.app import create_app
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank.models import OrderedPayment
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -26,7 +25,8 @@ from micro_projects.execution.bank.rules import payment_code
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.ops import backup, doctor, migrations
+from micro_projects.web.transactions import act
 from support import ballot, founded, postgres
 from support.client import Client
 from support.crowd import at_once, codes
@@ -79,7 +79,7 @@ class TestOddSettings:
         bank = Bank(works.app, works.clock, works.founded, works.cycle_id)
         bank.paid_advance()
         finance, place, code = bank.as_("finance"), bank.place, payment_code(bank.code, 1)
-        keeping.back_up(
+        backup.back_up(
             works.app, tmp_path
         )  # its own program leaves settings behind on a connection that is shared
 
@@ -139,14 +139,14 @@ def test_a_backup_comes_back_under_another_role(
 ) -> None:
     db.session.remove()
     ballot.stamp(settings.database_url)
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     elsewhere = create_app(
         replace(settings, database_url=district, storage_url=str(tmp_path / "files")), clock
     )
     role = str(make_url(district).username)
     say("ALTER ROLE {} SET default_transaction_read_only = on", role)
     with elsewhere.app_context():
-        keeping.restore(elsewhere, tmp_path / "copy")
+        backup.restore(elsewhere, tmp_path / "copy")
         assert [str(finding) for finding in doctor.examine(elsewhere)] == []
         with db.engine.connect() as connection:
             owners = connection.execute(
@@ -154,8 +154,8 @@ def test_a_backup_comes_back_under_another_role(
             )
             assert owners.scalars().all() == [role]
         db.session.remove()
-        migrating.clear(db.engine)  # as after a back-up whose log is not whole
-        assert migrating.is_empty(db.engine)
+        migrations.clear(db.engine)  # as after a back-up whose log is not whole
+        assert migrations.is_empty(db.engine)
         db.engine.dispose()
 
 

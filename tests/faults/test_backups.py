@@ -14,18 +14,18 @@ from flask import Flask
 from sqlalchemy import func, inspect, select, text
 
 from config import Settings
-from micro_projects import doctor, keeping
 from micro_projects.app import create_app
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.refusal import Refused
+from micro_projects.ops import backup, doctor
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot
 from support.crowd import at_once, forget
 from support.databases import Databases
@@ -92,7 +92,7 @@ def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
         assert begun.wait(30)
         before.update(acknowledged)
         try:
-            keeping.back_up(inside, tmp_path / "copy")
+            backup.back_up(inside, tmp_path / "copy")
         finally:
             over.set()
 
@@ -101,7 +101,7 @@ def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
     entries = db.session.scalar(select(func.count()).select_from(LogEntry))
     forget()
     with elsewhere.app_context():
-        keeping.restore(elsewhere, tmp_path / "copy")
+        backup.restore(elsewhere, tmp_path / "copy")
         marks = set(db.session.scalars(select(RollMark.entry_id)))
         sealed = set(db.session.scalars(select(SealedBallot.entry_id)))
         assert before <= marks <= acknowledged
@@ -121,17 +121,17 @@ def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
 
 
 def test_nothing_is_restored_over_anything(inside: Flask, tmp_path: Path) -> None:
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     entries = db.session.scalar(select(func.count()).select_from(LogEntry))
     forget()
     with pytest.raises(Refused, match="not_empty"):
-        keeping.restore(inside, tmp_path / "copy")
+        backup.restore(inside, tmp_path / "copy")
     assert db.session.scalar(select(func.count()).select_from(LogEntry)) == entries
 
 
 def test_a_folder_without_a_backup(elsewhere: Flask, tmp_path: Path) -> None:
     with elsewhere.app_context(), pytest.raises(Refused, match="no_backup"):
-        keeping.restore(elsewhere, tmp_path)
+        backup.restore(elsewhere, tmp_path)
 
 
 TAMPERED = {
@@ -146,16 +146,16 @@ TAMPERED = {
 def test_a_tampered_log_does_not_come_back(inside: Flask, elsewhere: Flask, tmp_path: Path, how: str) -> None:
     folder = tmp_path / "copy"
     if db.engine.dialect.name == "sqlite":
-        keeping.back_up(inside, folder)
-        tamper_with_file(folder / keeping.SQLITE, TAMPERED[how])
+        backup.back_up(inside, folder)
+        tamper_with_file(folder / backup.SQLITE, TAMPERED[how])
     else:  # a dump is compressed: somebody would have to restore it, change it and dump it again
         with db.engine.begin() as connection:
             connection.execute(text("SET LOCAL session_replication_role = replica"))
             connection.execute(text(TAMPERED[how]))
-        keeping.back_up(inside, folder)
+        backup.back_up(inside, folder)
     with elsewhere.app_context():
         with pytest.raises(Refused, match="not_whole"):
-            keeping.restore(elsewhere, folder)
+            backup.restore(elsewhere, folder)
         assert inspect(db.engine).get_table_names() == []  # the next, better back-up finds it empty
         _done()
     assert not (tmp_path / "files").exists()

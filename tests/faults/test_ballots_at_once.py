@@ -10,15 +10,15 @@ from datetime import datetime, timedelta
 import pytest
 from sqlalchemy import select
 
-from micro_projects.clockwork import tick
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import CastVoteRecord
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import at_once, in_processes
 from support.voting import Story
 

@@ -30,7 +30,7 @@ from micro_projects.deliberation.council.sessions.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import at_once
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]

@@ -16,13 +16,13 @@ from flask import Flask
 from sqlalchemy import event, func, select, text
 
 from makers.cycles import opened
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.demo.founding import again
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support import founded as founded_support
 from support import postgres, server_clock
 from support.client import Client

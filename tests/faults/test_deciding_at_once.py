@@ -13,7 +13,6 @@ from sqlalchemy import func, select
 from makers.council import Council, Waiting
 from makers.projects import Works
 from makers.proposals import Story as Year
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.deliberation.council.motions import vote_actions
@@ -30,16 +29,17 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Decision
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.crowd import at_once
 from support.voting import Story
 

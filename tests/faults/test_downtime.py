@@ -13,17 +13,17 @@ from flask import Flask
 from sqlalchemy import event, func, select
 
 from config import Settings
-from micro_projects import doctor
 from micro_projects.app import create_app
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import DueWork, JournalEntry
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.ops import doctor
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot
 from support.crowd import forget, in_processes
 from support.databases import Databases

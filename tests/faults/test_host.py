@@ -9,7 +9,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from micro_projects.kernel.steady import is_synchronised
+from micro_projects.kernel.clock_jump import is_synchronised
 from support import ballot
 from support.serving import COMMAND, PATIENCE, Served
 

@@ -17,9 +17,7 @@ from flask import Flask
 from sqlalchemy import NullPool, func, select, text
 
 from config import from_environment
-from micro_projects import doctor
 from micro_projects.app import create_app
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
@@ -27,7 +25,9 @@ from micro_projects.demo.visitor import Visitor
 from micro_projects.extensions import create_engine, db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.ops import doctor
 from micro_projects.proposals.proposal.models import ProposalDraft
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, RollMark, SealedBallot

@@ -13,13 +13,13 @@ from sqlalchemy import func, make_url, select, text
 from sqlalchemy.exc import DBAPIError, OperationalError
 
 from makers.cycles import opened
-from micro_projects import bulk, postgresql
+from micro_projects.db import bulk, postgresql
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogNode
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import founded, postgres
 from support.cable import Cable
 from support.client import Client

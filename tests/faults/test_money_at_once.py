@@ -18,7 +18,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import at_once, codes
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]

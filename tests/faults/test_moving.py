@@ -15,18 +15,19 @@ from flask import Flask
 from sqlalchemy import NullPool, func, select, text
 
 from config import Settings
-from micro_projects import doctor, migrating, sqlite, to_postgresql
 from micro_projects.app import create_app
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.db import sqlite
 from micro_projects.demo.filling import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.extensions import create_engine, db
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.finding import Finding
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.ops import doctor, migrations, sqlite_to_postgresql
+from micro_projects.web.transactions import act
 from support import ballot
 from support.client import Client
 from support.databases import Databases
@@ -66,7 +67,7 @@ def test_a_played_year_is_there_whole_and_goes_on(
     head = log_queries.head()
     assert head is not None
     db.session.remove()
-    proved = {one.what: one for one in to_postgresql.move(db.engine, new)}
+    proved = {one.what: one for one in sqlite_to_postgresql.move(db.engine, new)}
     assert proved["journal"].many == rows
     assert proved["ledger: moved"].many == proved["posting"].many > 0
     assert proved[f"log {head.code}: root"].many == head.size
@@ -92,8 +93,8 @@ def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, ne
     with db.engine.begin() as connection:
         connection.execute(text("UPDATE person SET public_name = :no"), {"no": "z\0"})
     with pytest.raises(Refused, match="not_moved"):
-        to_postgresql.move(db.engine, new)
-    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
+        sqlite_to_postgresql.move(db.engine, new)
+    assert migrations.is_empty(create_engine(new, poolclass=NullPool))
     with act():
         pass
 
@@ -105,8 +106,8 @@ def test_rows_that_name_nothing_are_found_before_anything_is_copied(inside: Flas
     said = "2 of the rows of roll_entry name a row of place that is not there"
     assert Finding("references", said) in doctor.examine(inside)
     with pytest.raises(Refused, check=lambda refused: refused.facts == {"what": said}):
-        to_postgresql.move(db.engine, new)
-    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
+        sqlite_to_postgresql.move(db.engine, new)
+    assert migrations.is_empty(create_engine(new, poolclass=NullPool))
 
 
 @pytest.mark.founded
@@ -125,7 +126,7 @@ def test_a_move_that_is_killed_closes_nothing(
         moving.wait(PATIENCE)
     with act():
         pass
-    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
+    assert migrations.is_empty(create_engine(new, poolclass=NullPool))
 
 
 @pytest.mark.founded
@@ -150,5 +151,5 @@ def test_what_a_newer_release_added_is_not_left_behind(inside: Flask, new: str) 
         connection.execute(text("ALTER TABLE place ADD COLUMN motto TEXT"))
         connection.execute(text("UPDATE alembic_version SET version_num = '9999'"))
     with pytest.raises(Refused, match="newer_release"):
-        to_postgresql.move(db.engine, new)
-    assert migrating.is_empty(create_engine(new, poolclass=NullPool))
+        sqlite_to_postgresql.move(db.engine, new)
+    assert migrations.is_empty(create_engine(new, poolclass=NullPool))

@@ -23,7 +23,7 @@ from micro_projects.voting.codes.rules import Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, casting, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import in_processes
 from support.voting import Story
 

@@ -7,20 +7,20 @@ from collections.abc import Callable
 import pytest
 
 from makers.bank import Bank, Entry, csv_of
-from micro_projects.clockwork import tick
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.roll import resident_actions, search
 from micro_projects.execution.bank.statements import actions as statement_actions
 from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.entry import actions as entry_actions
 from micro_projects.voting.entry import upload
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.paper import actions as paper_actions
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds.rules import GROUNDS
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.crowd import forget
 from support.meanwhile import meanwhile, rows

@@ -23,9 +23,8 @@ from config import Settings
 from makers.bank import Bank
 from makers.pictures import PDF
 from makers.proposals import Story
-from micro_projects import doctor, keeping, migrating, sqlite
 from micro_projects.app import create_app
-from micro_projects.commands import cli, in_house
+from micro_projects.cli.main import cli, in_house
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import copying, storage, stores
 from micro_projects.community.letters.models import Letter
@@ -34,15 +33,17 @@ from micro_projects.community.people.sealed_queries import vault
 from micro_projects.community.people.sign_in import sessions
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places import queries as places
+from micro_projects.db import sqlite
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.refusal import Refused
-from micro_projects.kernel.steady import Steady
+from micro_projects.ops import backup, doctor, migrations
 from micro_projects.proposals.similar.models import SimilarTerm
-from micro_projects.web.acting import CLOCK_LEAPT, act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import CLOCK_LEAPT, act
 from support import ballot
 from support.databases import Databases
 from support.founded import PASSWORD
@@ -56,7 +57,7 @@ def copy(inside: Flask, settings: Settings, tmp_path: Path) -> Path:
     ballot.stamp(settings.database_url)
     storage.write(storage.new_token(), {"document": b"%PDF"})
     sign_due(inside)
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     db.session.rollback()
     return tmp_path / "copy"
 
@@ -101,7 +102,7 @@ def another_machine(environment: dict[str, str], home: Path) -> dict[str, str]:
 
 
 def test_on_a_full_disk_a_back_up_says_so_and_gives_the_room_back(copy, environment, tmp_path):
-    with room_for((copy / keeping.SQLITE).stat().st_size // 2):
+    with room_for((copy / backup.SQLITE).stat().st_size // 2):
         done = run(environment, "backup", tmp_path / "tonight")
     assert (done.exit_code, len(done.output.splitlines())) == (1, 1)
     assert "磁盘" in done.output
@@ -113,7 +114,7 @@ def test_a_back_up_without_its_files_has_not_the_name_of_a_whole_one(copy, insid
     folder.mkdir()
     (folder / "files").touch()
     with pytest.raises(FileExistsError):
-        keeping.back_up(inside, folder)
+        backup.back_up(inside, folder)
     assert [path.name for path in folder.iterdir()] == ["files"]
 
 
@@ -121,7 +122,7 @@ def test_an_upload_that_is_discarded_meanwhile_stops_no_back_up(copy, inside, tm
     going = storage.folder(storage.new_token())
     going.mkdir(parents=True)
     (going / "document").symlink_to("listed, and gone when it is read")
-    keeping.back_up(inside, tmp_path / "tonight")
+    backup.back_up(inside, tmp_path / "tonight")
     assert [path.read_bytes() for path in (tmp_path / "tonight").rglob("document")] == [b"%PDF"]
 
 
@@ -134,11 +135,11 @@ def test_nor_a_copy_from_one_storage_to_another(copy, inside, tmp_path):
 
 
 def test_an_empty_database_does_not_take_the_place_of_a_back_up(copy, environment, tmp_path):
-    before = (copy / keeping.SQLITE).read_bytes()
+    before = (copy / backup.SQLITE).read_bytes()
     done = run(another_machine(environment, tmp_path / "mistyped"), "backup", copy)
     assert done.exit_code == 1
     assert "MICRO_PROJECTS_HOME" in done.output
-    assert (copy / keeping.SQLITE).read_bytes() == before
+    assert (copy / backup.SQLITE).read_bytes() == before
 
 
 def test_by_a_clock_that_leapt_nothing_is_restored_until_it_is_right(copy, emptied, clock, tmp_path):
@@ -146,10 +147,10 @@ def test_by_a_clock_that_leapt_nothing_is_restored_until_it_is_right(copy, empti
         steady = app.extensions["steady"] = Steady(tmp_path / "clocks", synchronised=lambda: False)
         steady.note(clock.now() - timedelta(days=365))
         with pytest.raises(Refused, match=CLOCK_LEAPT.code):
-            keeping.restore(app, copy)
+            backup.restore(app, copy)
         assert inspect(db.engine).get_table_names() == []
         steady.note(clock.now())
-        keeping.restore(app, copy)
+        backup.restore(app, copy)
 
 
 @pytest.mark.each_database
@@ -158,10 +159,10 @@ def test_a_restore_that_could_not_write_the_files_is_done_again(copy, emptied, t
     files.touch()
     with emptied(storage_url=str(files)) as app:
         with pytest.raises(FileExistsError):
-            keeping.restore(app, copy)
+            backup.restore(app, copy)
         assert inspect(db.engine).get_table_names() == []
         files.unlink()
-        keeping.restore(app, copy)
+        backup.restore(app, copy)
         assert len(list(storage.tokens())) == 1
 
 
@@ -180,7 +181,7 @@ def test_a_back_up_restored_a_second_time_is_signed_again(copy, inside, emptied)
     assert disclose(inside)
     for code in ("QH-2", "QH-3"):
         with emptied() as app:
-            begun = keeping.restore(app, copy).code
+            begun = backup.restore(app, copy).code
             assert disclose(app)
             assert begun == code
             assert [str(one) for one in doctor.examine(app) if one.check != "holidays"] == []
@@ -203,7 +204,7 @@ def test_who_came_after_the_back_up_is_not_signed_in_as_who_gets_their_number(co
     number, epoch = newcomer("张三", "first")
     assert sessions.load(f"{number}:{epoch}") is not None
     with emptied() as app:
-        keeping.restore(app, copy)
+        backup.restore(app, copy)
         assert newcomer("李四", "second")[0] == number
         assert sessions.load(f"{number}:{epoch}") is None
 
@@ -213,9 +214,9 @@ def test_finance_is_told_to_ask_the_bank_before_anything_is_ordered_again(
 ):
     Bank(inside, clock, founded).with_account()
     ballot.stamp(settings.database_url)
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     with emptied() as app:
-        keeping.restore(app, tmp_path / "copy")
+        backup.restore(app, tmp_path / "copy")
         told = db.session.scalars(select(Letter.person_id).where(Letter.url == "/c/FT-LH/bank")).all()
         assert founded.actor("finance", clock.now()).id in told
 
@@ -285,10 +286,10 @@ def test_a_backup_of_an_older_schema_gets_what_an_upgrade_derives(
     db.session.execute(delete(SimilarTerm))
     db.session.commit()
     ballot.stamp(settings.database_url)
-    migrating.downgrade(db.engine, "0036")
-    keeping.back_up(inside, tmp_path / "copy")
+    migrations.downgrade(db.engine, "0036")
+    backup.back_up(inside, tmp_path / "copy")
     with emptied() as app:
-        keeping.restore(app, tmp_path / "copy")
+        backup.restore(app, tmp_path / "copy")
         assert db.session.query(SimilarTerm).count() > 0
 
 
@@ -307,7 +308,7 @@ def test_a_back_up_says_which_files_it_did_not_find(named, copy, environment, tm
     unmounted = environment | {"MICRO_PROJECTS_STORAGE_URL": str(tmp_path / "unmounted")}
     done = run(unmounted, "backup", tmp_path / "bare")
     assert (done.exit_code, "MICRO_PROJECTS_STORAGE_URL" in done.stderr) == (1, True)
-    assert (tmp_path / "bare" / keeping.SQLITE).exists()
+    assert (tmp_path / "bare" / backup.SQLITE).exists()
     storage.discard(named[0])
     done = run(environment, "backup", tmp_path / "tonight")
     assert (done.exit_code, done.stderr.startswith("1 of the files")) == (0, True)
@@ -328,7 +329,7 @@ def test_a_database_that_was_moved_is_not_backed_up_for_the_district(copy, envir
 
 
 def test_a_file_is_no_folder_for_a_back_up(copy, environment):
-    done = run(environment, "backup", copy / keeping.SQLITE)
+    done = run(environment, "backup", copy / backup.SQLITE)
     assert (done.exit_code, "is a file" in done.output) == (2, True)
 
 
@@ -348,7 +349,7 @@ def test_a_restore_keeps_the_whole_one_of_two_copies(named, copy, emptied, capsy
     kept.write_bytes(whole + b"damaged")
     live[1].write_bytes(b"damaged")
     with emptied() as app:
-        keeping.restore(app, copy)
+        backup.restore(app, copy)
     assert [one.read_bytes() for one in live] == [whole, whole]
     assert str(kept) in capsys.readouterr().err
 
@@ -357,7 +358,7 @@ def test_so_does_a_back_up_into_the_same_folder(named, copy, inside):
     (kept,) = copy.rglob(f"{named[0]}/document")
     whole = kept.read_bytes()
     storage.part(named[0], "document").write_bytes(b"damaged")
-    keeping.back_up(inside, copy)
+    backup.back_up(inside, copy)
     assert kept.read_bytes() == whole
 
 
@@ -366,9 +367,9 @@ def test_a_part_without_a_hash_is_completed_and_never_cut(copy, inside, emptied)
     (kept,) = copy.rglob("document")
     kept.write_bytes(b"%P")
     with emptied() as app:
-        keeping.restore(app, copy)
+        backup.restore(app, copy)
     assert storage.read(token, "document") == b"%PDF"
-    keeping.back_up(inside, copy)
+    backup.back_up(inside, copy)
     assert kept.read_bytes() == b"%PDF"
 
 

@@ -14,14 +14,14 @@ from flask import Flask
 
 from config import Settings
 from makers.projects import Works
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.execution.procurement import actions, opening_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
-from micro_projects.web.refusals import is_unavailable
+from micro_projects.web.errors import is_unavailable
+from micro_projects.web.transactions import act
 from support import ballot
 
 pytestmark = pytest.mark.founded

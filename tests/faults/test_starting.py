@@ -15,14 +15,14 @@ from sqlalchemy.exc import DBAPIError
 
 from config import Settings
 from makers.proposals import Story
-from micro_projects import doctor, migrating, starting
-from micro_projects.clockwork import tick
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.files import storage
 from micro_projects.deliberation.council.secret_votes import keys as secret_keys
 from micro_projects.execution.procurement import keys as quotation_keys
 from micro_projects.extensions import db
+from micro_projects.ops import doctor, migrations, startup
 from micro_projects.proposals.similar.models import SimilarTerm
+from micro_projects.server.scheduler import tick
 from support import ballot
 from support.accounts import WEB, account, give
 
@@ -36,15 +36,15 @@ def test_an_upgrade_that_was_broken_off_is_finished_by_the_next_start(inside, se
     Story(inside, clock, founded).begin().submitted()
     say(delete(SimilarTerm))
     ballot.stamp(settings.database_url)
-    migrating.downgrade(db.engine, "0038")
+    migrations.downgrade(db.engine, "0038")
     say(text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END"))
     with pytest.raises(DBAPIError, match="full"):
-        starting.migrate()
+        startup.migrate()
     say(text("DROP TRIGGER no_room"))
-    starting.migrate()
+    startup.migrate()
     assert db.session.query(SimilarTerm).count() > 0
     say(delete(SimilarTerm))
-    starting.migrate()
+    startup.migrate()
     assert db.session.query(SimilarTerm).count() == 0, "a usual start derives nothing"
 
 
@@ -56,7 +56,7 @@ def test_each_of_several_machines_derives_once_what_older_ones_wrote(
         db.session.execute(delete(SimilarTerm))  # as a release writes that does not know them
         db.session.commit()
         inside.extensions["settings"] = replace(settings, home=tmp_path / machine, shared=str(settings.home))
-        starting.migrate()
+        startup.migrate()
         return db.session.query(SimilarTerm).count() > 0
 
     Story(inside, clock, founded).begin().submitted()
@@ -137,7 +137,7 @@ def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environm
 
 def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, settings):
     ballot.stamp(settings.database_url)
-    migrating.downgrade(db.engine, "-1")
+    migrations.downgrade(db.engine, "-1")
     had_to_wait = set()
 
     @event.listens_for(db.engine, "before_cursor_execute")
@@ -149,7 +149,7 @@ def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, se
             except BlockingIOError:
                 had_to_wait.add(True)
 
-    migrating.upgrade(db.engine)
+    migrations.upgrade(db.engine)
     assert had_to_wait == {True}
 
 

@@ -16,10 +16,8 @@ from click.testing import CliRunner
 from flask import Flask
 
 from config import Settings
-from micro_projects import keeping, starting
 from micro_projects.app import create_app
-from micro_projects.clockwork import tick
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.files import jobs as file_jobs
 from micro_projects.community.files import storage
 from micro_projects.community.places import queries as places
@@ -31,8 +29,10 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.procurement import keys as quotation_keys
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.ops import backup, startup
+from micro_projects.server.scheduler import tick
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support import ballot
 
 pytestmark = pytest.mark.founded
@@ -84,9 +84,9 @@ def test_a_district_that_is_founded_before_the_restore_destroys_nothing(
 def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
     held, inside, settings, clock, tmp_path, caplog
 ):
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     sign_another(inside)
-    older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}")
+    older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / backup.SQLITE}")
     with started(older, clock) as app:
         tick(app)
         tick(app)
@@ -108,7 +108,7 @@ def test_a_restore_of_too_old_a_back_up_leaves_the_newer_files_and_says_so(
 ):
     ballot.stamp(settings.database_url)
     storage.write(storage.new_token(), {"document": b"left over before the back-up"})
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     newer = old_file()
     sign_another(inside)
     url = databases.bare(database_kind)
@@ -123,11 +123,11 @@ def test_a_restore_of_too_old_a_back_up_leaves_the_newer_files_and_says_so(
 
 def test_a_trial_without_the_signers_memory_leaves_the_districts_files(inside, settings, clock, tmp_path):
     """It has a HOME of its own, and the district's STORAGE_URL by mistake."""
-    keeping.back_up(inside, tmp_path / "copy")
+    backup.back_up(inside, tmp_path / "copy")
     newer = old_file()
     (tmp_path / "trial" / "keys").mkdir(parents=True)
     shutil.copy(settings.keys / "people-1.key", tmp_path / "trial" / "keys")
-    url = f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}"
+    url = f"sqlite:///{tmp_path / 'copy' / backup.SQLITE}"
     with started(replace(settings, home=tmp_path / "trial", database_url=url), clock) as app:
         tick(app)
     assert newer.exists()
@@ -143,7 +143,7 @@ def test_what_is_signed_while_the_clock_looks_makes_no_older_copy_of_the_databas
 def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings, clock, tmp_path):
     """As when the district's database is another one, and its settings were not given."""
     with started(settings, clock):
-        starting.note_served()
+        startup.note_served()
     before = {path: path.read_bytes() for path in settings.keys.iterdir()}
     told = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1"}
     there = environment | {f"MICRO_PROJECTS_{name}": value for name, value in told.items()}

@@ -12,12 +12,12 @@ from click.testing import CliRunner, Result
 from flask import Flask
 
 from config import Settings, from_environment
-from micro_projects import starting
 from micro_projects.app import create_app
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
-from micro_projects.layout import top
+from micro_projects.ops import startup
+from micro_projects.paths import top
 from support import ballot
 
 pytestmark = pytest.mark.founded
@@ -90,7 +90,7 @@ def test_nor_does_another_server_give_a_page_from_it_until_the_key_is_said_to_be
 def test_whoever_watches_another_server_reads_in_one_line_why_it_is_not_ready(mistyped, tmp_path, url, why):
     away = {"MICRO_PROJECTS_DATABASE_URL": url.format(tmp_path)} if url else {}
     app = create_app(from_environment(mistyped | away))
-    starting.guard_pages(app)
+    startup.guard_pages(app)
     said = app.test_client().get("/readyz")
     assert (said.status_code, said.mimetype) == (503, "text/plain")
     assert said.text.startswith(f"not ready: {why}")

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from support import ballot
 
 pytestmark = pytest.mark.founded

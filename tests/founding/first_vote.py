@@ -18,17 +18,17 @@ from typing import Any
 
 from PIL import Image
 
-from micro_projects import doctor
 from micro_projects.app import create_app
-from micro_projects.clockwork import tick
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.ops import doctor
 from micro_projects.proposals.conditions.rules import ASPECTS
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.walker import Page, Walker
 
 PASSWORD = "一句好记的话，只有我知道"

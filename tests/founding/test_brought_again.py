@@ -16,7 +16,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import add_person
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.first_day import staff, workbook
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

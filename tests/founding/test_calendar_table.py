@@ -15,7 +15,7 @@ from micro_projects.community.places.models import CalendarVersion
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.first_day import NOTICE
 from support.founded import PASSWORD

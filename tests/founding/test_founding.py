@@ -11,7 +11,7 @@ import pytest
 from flask import Flask
 from sqlalchemy import func, select
 
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RoleHolding
@@ -27,7 +27,7 @@ from micro_projects.founding.reading import ENDED
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import read_workbook
-from micro_projects.web.acting import act, now
+from micro_projects.web.transactions import act, now
 from support.client import Client
 from support.first_day import NOTICE, PLACES, TERM, council, identity, office_workbook, staff, workbook
 
@@ -57,7 +57,7 @@ def test_everything_in_one_act(inside: Flask) -> None:
     assert kinds >= {"calendar.version", "people.holders", "people.role_given", "seat.made", "member.seated"}
     sign_due(inside)
     assert not [
-        finding for module in packages.modules("checks") for check in module.CHECKS for finding in check()
+        finding for module in registry.modules("checks") for check in module.CHECKS for finding in check()
     ]
 
 

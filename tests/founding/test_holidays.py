@@ -15,8 +15,8 @@ from micro_projects.demo.founding import Founded
 from micro_projects.founding import checks
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

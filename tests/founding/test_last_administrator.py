@@ -12,7 +12,7 @@ from micro_projects.community.people import actions, commands
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.extensions import db
 from micro_projects.founding import checks
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]

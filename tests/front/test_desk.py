@@ -14,7 +14,7 @@ from micro_projects.community.places.actions import add_place
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.register import beside
 from support.terms import leaves, takes_office

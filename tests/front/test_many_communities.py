@@ -8,7 +8,7 @@ import pytest
 
 from micro_projects.community.places import actions, queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import VISITOR, counted
 

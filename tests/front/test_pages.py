@@ -10,7 +10,7 @@ from makers.objecting import Objecting
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import voids
 from support.founded import PASSWORD
 from support.voting import Story

@@ -9,11 +9,11 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.clockwork import tick
 from micro_projects.front import indexing, search_queries, search_rules
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.table import Entry
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]

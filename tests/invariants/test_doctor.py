@@ -10,9 +10,10 @@ import pytest
 import sqlalchemy as sa
 from flask import Flask
 
-from micro_projects import doctor, packages
+from micro_projects import registry
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
+from micro_projects.ops import doctor
 from support.ballot import stamp
 from support.work import at_most
 
@@ -133,7 +134,7 @@ def named(findings: Iterable[Finding]) -> dict[str, list[str]]:
 def checked() -> dict[str, list[str]]:
     """doctor's checks of the data alone: comparing the tables with the models first takes longer than all of them."""
     return named(
-        found for module in packages.modules("checks") for check in module.CHECKS for found in check()
+        found for module in registry.modules("checks") for check in module.CHECKS for found in check()
     )
 
 

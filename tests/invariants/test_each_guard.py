@@ -16,14 +16,14 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.extensions import MACHINES, TRIGGERS, Base, Trigger, create_engine
 from support.databases import Databases
 from support.lawful import DAYS, Row, checks, insert, like, row
 
 pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
 
-packages.load_models()
+registry.load_models()
 TABLES = Base.metadata.tables
 TESTS = Path(__file__).parents[1]
 PACKAGES = ("projects", "funds", "bank", "oversight", "evaluations", "neighbourhood", "library")
@@ -208,7 +208,7 @@ def answer(connection: sa.Connection, what: str) -> str:
 def test_every_guard_of_money_and_work_is_tried() -> None:
     """Here, or where its name stands in a test of its package."""
     named = "\n".join(path.read_text() for path in TESTS.rglob("test_*.py"))
-    rooms_ = {str(m.local_table): packages.package_of(m.class_.__module__) for m in Base.registry.mappers}
+    rooms_ = {str(m.local_table): registry.package_of(m.class_.__module__) for m in Base.registry.mappers}
     refusing = [t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and rooms_.get(t.table) in PACKAGES]
     assert len(refusing) > 200
     assert [t.name for t in refusing if not by_rule(t) and not re.search(rf"\b{t.name}\b", named)] == []

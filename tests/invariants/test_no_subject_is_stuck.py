@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.extensions import MACHINES
-from micro_projects.kernel.machine import CLOCK, Machine
+from micro_projects.kernel.state_machine import CLOCK, Machine
 from micro_projects.web.access import TABLE
 from support.code import ROOT
 
-packages.load_models()
+registry.load_models()
 EVERY = {machine.kind: machine for machine in MACHINES.values()}
 
 BY_MOTION = "motion.declare motion.decide_in_office"
@@ -356,7 +356,7 @@ def test_each_step_is_taken_somewhere(kind: str) -> None:
     code = "\n".join(
         path.read_text()
         for path in sorted((ROOT / "micro_projects").rglob("*.py"))
-        if path.stem not in ("machine", "rules", "life", "objection_rules", "checks", "access")
+        if path.stem not in ("machine", "state_machine", "rules", "life", "objection_rules", "checks", "access")
     )
     for act in {step.act for step in EVERY[kind].steps}:
         assert f'"{act}"' in code, act
@@ -377,7 +377,7 @@ def test_the_table_names_every_machine() -> None:
 def test_a_table_in_which_something_is_stuck_is_refused(
     steps: tuple[tuple[str, str, str], ...], finals: tuple[str, ...]
 ) -> None:
-    from micro_projects.kernel.machine import step
+    from micro_projects.kernel.state_machine import step
 
     with pytest.raises(ValueError):
         Machine("thing", [step(a, act, b, CLOCK, "") for a, act, b in steps], finals)

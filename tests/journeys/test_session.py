@@ -22,7 +22,7 @@ from micro_projects.demo.meeting import first
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import boards, examined
 
 pytestmark = pytest.mark.founded

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from micro_projects import doctor
 from micro_projects.demo.filling import browser
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.visitor import Page, Visitor
@@ -18,6 +17,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.ops import doctor
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run

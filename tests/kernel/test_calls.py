@@ -2,7 +2,7 @@
 
 import pytest
 
-from micro_projects.kernel.calls import Calls
+from micro_projects.kernel.hooks import Calls
 from micro_projects.kernel.subject import Subject
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.refusal import Refused
 
 
@@ -22,9 +22,9 @@ from micro_projects.kernel.refusal import Refused
     ],
 )
 def test_numbers_are_found_however_their_digits_are_parted(text):
-    assert contacts.numbers(text)
+    assert pii.numbers(text)
     with pytest.raises(Refused, match="public_contact"):
-        contacts.require_none("好", text)
+        pii.require_none("好", text)
 
 
 @pytest.mark.parametrize(
@@ -39,4 +39,4 @@ def test_numbers_are_found_however_their_digits_are_parted(text):
     ],
 )
 def test_other_numbers_are_no_persons(text):
-    assert not contacts.numbers(text)
+    assert not pii.numbers(text)

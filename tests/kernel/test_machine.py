@@ -2,8 +2,8 @@
 
 import pytest
 
-from micro_projects.kernel.machine import CLOCK, WRONG_STATE, Machine, step
 from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.state_machine import CLOCK, WRONG_STATE, Machine, step
 
 STEPS = (
     step("draft", "submit", "submitted", "resident worker", "P2"),

@@ -25,7 +25,7 @@ from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 OWN = "4000021209200001234"

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from micro_projects.clockwork import tick
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -18,12 +17,13 @@ from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import Calls
+from micro_projects.kernel.hooks import Calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import AgendaDue, say
+from micro_projects.server.scheduler import tick
+from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 NAME, NUMBER, PHONE = "王秀兰", "11010519491231002X", "13800138000"
 NEW_PHONE = "13900139000"

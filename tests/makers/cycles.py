@@ -8,7 +8,7 @@ from micro_projects.cycles import actions
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.demo.founding import Founded
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 def dates(start: datetime) -> dict[str, tuple[datetime, datetime | None]]:

@@ -27,7 +27,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import boards
 from support.kept import kept
 

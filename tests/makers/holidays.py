@@ -7,8 +7,8 @@ from datetime import date, datetime, timedelta
 
 from micro_projects.community.places import actions, queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 
 def enter(working: Mapping[date, bool]) -> None:

@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from makers.projects import Works
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import actions, handling_actions, queries, reply_actions
-from micro_projects.neighbourhood.actions import Stranger
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests import actions, handling_actions, queries, reply_actions
+from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.web.transactions import act
 
 
 @dataclass

@@ -10,7 +10,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries
 from micro_projects.extensions import db
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.client import Client
 
 OFFICERS = ("officer", "officer2", "district")

@@ -11,7 +11,7 @@ from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 def down(clock: ManualClock, until: datetime, *, served: bool = True) -> None:

@@ -6,17 +6,17 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from makers.projects import Works
-from micro_projects.clockwork import tick
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
+from micro_projects.server.scheduler import tick
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 VOLUNTEERS = ("resident11", "resident13", "resident15", "resident17", "resident19")

@@ -12,8 +12,8 @@ from micro_projects.demo.visitor import Page
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
-from micro_projects.kernel.calls import calls
-from micro_projects.web.acting import act
+from micro_projects.kernel.hooks import calls
+from micro_projects.web.transactions import act
 
 
 @dataclass

@@ -12,7 +12,6 @@ from sqlalchemy import select
 
 from makers.pictures import picture
 from makers.proposals import TEXT, Story
-from micro_projects.clockwork import tick
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import prepare_photo
 from micro_projects.community.people import queries as residents
@@ -38,16 +37,17 @@ from micro_projects.execution.project.models import BidderTie, Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
+from micro_projects.server.scheduler import tick
 from micro_projects.supervision.evaluations import answer_actions
 from micro_projects.supervision.evaluations import queries as evaluations
 from micro_projects.supervision.evaluations.answer_actions import Said
 from micro_projects.supervision.oversight import queries as oversight
 from micro_projects.supervision.oversight.models import Candidate
 from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 if TYPE_CHECKING:

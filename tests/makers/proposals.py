@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from makers import conditions
 from makers import cycles as cycle_makers
-from micro_projects.clockwork import tick
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion import council_actions
 from micro_projects.demo.founding import Founded
@@ -18,15 +17,16 @@ from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.server.scheduler import tick
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 if TYPE_CHECKING:

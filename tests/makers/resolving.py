@@ -15,7 +15,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.open_data import producing
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 def priced(council: Council, resolve_by: str = "council") -> tuple[Story, Proposal]:

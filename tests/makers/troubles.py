@@ -10,17 +10,17 @@ from makers.proposals import TEXT
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import handling_actions, queries, reply_actions
-from micro_projects.neighbourhood.actions import VISITOR
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.table import Entry
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests import handling_actions, queries, reply_actions
+from micro_projects.neighbourhood.service_requests.actions import VISITOR
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import actions, proposing_actions
 from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 DUTIES = (

@@ -9,10 +9,10 @@ from urllib.parse import urlsplit
 
 from flask import Flask
 
-from micro_projects.clockwork import tick
 from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.server.scheduler import tick
 from support.client import Client
 from support.founded import PASSWORD
 

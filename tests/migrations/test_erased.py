@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from micro_projects import migrating
 from micro_projects.extensions import create_engine
+from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -15,7 +15,7 @@ ERASED, MOVED, DEAD = PEOPLE = 1, 2, 3
 
 def test_the_erased_lose_door_and_login(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrating.upgrade(engine, "0039")
+    migrations.upgrade(engine, "0039")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         for one in PEOPLE:
@@ -26,7 +26,7 @@ def test_the_erased_lose_door_and_login(databases, database_kind) -> None:
             rows.put(
                 "roll_entry", id=one, code=str(one), person_id=one, household="3-101", sex="male", **left
             )
-    migrating.upgrade(engine)
+    migrations.upgrade(engine)
     with engine.connect() as connection:
 
         def whose(table: str, condition: str) -> list[int]:

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 import sqlalchemy as sa
 
-from micro_projects import migrating
 from micro_projects.extensions import create_engine, db
+from micro_projects.ops import migrations
 from support.old_rows import AT, OldRows, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -22,7 +22,7 @@ def database_url(databases: Any, database_kind: str) -> str:
     """An application that stands at 0004."""
     url: str = databases.bare(database_kind)
     engine = create_engine(url, poolclass=sa.NullPool)
-    migrating.upgrade(engine, "0004")
+    migrations.upgrade(engine, "0004")
     with old_rows(engine) as rows:
         _place(rows)
         _done(rows)
@@ -109,14 +109,14 @@ def _under_way(rows: OldRows) -> None:
 
 
 def test_old_projects_are_read_by_todays_rooms(inside: Any) -> None:
-    migrating.upgrade(db.engine)
+    migrations.upgrade(db.engine)
     work_and_money()
     quotations()
     acceptances()
     evaluations()
     db.session.remove()  # PostgreSQL waits for whoever still reads
-    migrating.downgrade(db.engine, "0004")
-    migrating.upgrade(db.engine)
+    migrations.downgrade(db.engine, "0004")
+    migrations.upgrade(db.engine)
     work_and_money()
     evaluations()
 

@@ -17,12 +17,12 @@ from flask import Flask
 from sqlalchemy import select
 from werkzeug.exceptions import HTTPException
 
-from micro_projects import doctor
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
+from micro_projects.ops import doctor
 from support.client import Client
 from support.founded import PASSWORD
 

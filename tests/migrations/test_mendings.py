@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from micro_projects import migrating
 from micro_projects.extensions import create_engine
+from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -17,7 +17,7 @@ PAID_FOR = (
 
 def test_a_mending_keeps_its_payment_and_its_guards(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrating.upgrade(engine, "0035")
+    migrations.upgrade(engine, "0035")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         rows.put("person", id=1)
@@ -29,7 +29,7 @@ def test_a_mending_keeps_its_payment_and_its_guards(databases, database_kind) ->
         rows.put("mending", id=7, defect_id=3, amount=500, reason="扶手松动")
         asked = {"kind": "mending", "state": "requested", "invoice_number": "AB01"}
         rows.put("payment_request", mending_id=7, amount=400, withheld=0, **asked)
-    for move, to in ((migrating.upgrade, "head"), (migrating.downgrade, "0035")):
+    for move, to in ((migrations.upgrade, "head"), (migrations.downgrade, "0035")):
         move(engine, to)
         with engine.connect() as connection:
             assert connection.execute(sa.text(PAID_FOR)).all() == [(7, 500, "扶手松动", 400)]

@@ -7,10 +7,10 @@ import shutil
 import pytest
 from sqlalchemy import NullPool, inspect
 
-from micro_projects import migrating
 from micro_projects.demo.filling import forget
 from micro_projects.extensions import TRIGGERS, Base, create_engine
-from micro_projects.schema import is_newest
+from micro_projects.ops import migrations
+from micro_projects.ops.schema import is_newest
 
 pytestmark = pytest.mark.each_database
 BODIES = "SELECT tgname, prosrc FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE NOT tgisinternal"
@@ -21,7 +21,7 @@ def migrate(url):
     engine = create_engine(url, poolclass=NullPool)
     forget(engine)
     assert inspect(engine).get_table_names() == []
-    migrating.upgrade(engine)
+    migrations.upgrade(engine)
     engine.dispose()
 
 
@@ -36,7 +36,7 @@ def engine(databases, database_kind):
 def test_a_migrated_database_is_what_the_models_say(engine):
     assert is_newest(engine)
     with engine.connect() as connection:
-        assert migrating.differences(connection) == []
+        assert migrations.differences(connection) == []
         if engine.dialect.name != "sqlite":  # there `differences` knows guards by their names only
             stored = dict(connection.exec_driver_sql(BODIES).all())
             assert stored == {
@@ -74,9 +74,9 @@ def checks(engine):
 
 def test_down_takes_everything_away_and_up_brings_it_back(engine):
     tables = set(inspect(engine).get_table_names())
-    migrating.downgrade(engine)
+    migrations.downgrade(engine)
     assert set(inspect(engine).get_table_names()) <= {"alembic_version"}
-    migrating.upgrade(engine)
+    migrations.upgrade(engine)
     assert set(inspect(engine).get_table_names()) == tables
 
 
@@ -85,20 +85,20 @@ def test_a_missing_guard_is_seen(engine):
         on = "" if engine.dialect.name == "sqlite" else " ON journal"
         connection.exec_driver_sql(f"DROP TRIGGER journal_no_delete{on}")
     with engine.connect() as connection:
-        assert ("trigger", "journal_no_delete") in migrating.differences(connection)
+        assert ("trigger", "journal_no_delete") in migrations.differences(connection)
 
 
 def test_a_written_migration_that_drops_a_column_goes_up_and_back(engine, tmp_path, monkeypatch):
     """A table that many guards speak of has a column that the models know nothing of."""
-    shutil.copytree(migrating.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
-    monkeypatch.setattr(migrating, "FOLDER", tmp_path / "migrations")
+    shutil.copytree(migrations.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
+    monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
     with engine.begin() as connection:
         connection.exec_driver_sql("ALTER TABLE proposal ADD COLUMN remark TEXT")
-        guards = migrating.triggers_in(connection)
+        guards = migrations.triggers_in(connection)
     with engine.connect() as connection:
-        migrating.write(connection, "drop_remark")
-    assert up_to("head", engine, migrating.upgrade) == (False, guards)
-    assert up_to("-1", engine, migrating.downgrade) == (True, guards)
+        migrations.write(connection, "drop_remark")
+    assert up_to("head", engine, migrations.upgrade) == (False, guards)
+    assert up_to("-1", engine, migrations.downgrade) == (True, guards)
 
 
 def up_to(revision, engine, go):
@@ -106,7 +106,7 @@ def up_to(revision, engine, go):
     go(engine, revision)
     with engine.connect() as connection:
         columns = {column["name"] for column in inspect(connection).get_columns("proposal")}
-        return "remark" in columns, migrating.triggers_in(connection)
+        return "remark" in columns, migrations.triggers_in(connection)
 
 
 def test_a_release_may_start_on_the_database_of_a_later_one(engine):

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from micro_projects import migrating
 from micro_projects.extensions import create_engine
+from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -21,7 +21,7 @@ def marked(engine: sa.Engine) -> list[int]:
 
 def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrating.upgrade(engine, "0037")
+    migrations.upgrade(engine, "0037")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         for person in (STRANGER, MARKED, RESIDENT, SIGNED_IN):
@@ -32,7 +32,7 @@ def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, databas
             said = {"channel": "web" if person == SIGNED_IN else "letter", "standing": "affected"}
             own = {"id": number, "number": number, "code": str(number), "person_id": person}
             rows.put("objection", **own, **said, state="withdrawn", office="officer", level=0)
-    migrating.upgrade(engine)
+    migrations.upgrade(engine)
     assert marked(engine) == [STRANGER, MARKED]
-    migrating.downgrade(engine, "0037")
+    migrations.downgrade(engine, "0037")
     assert marked(engine) == [MARKED]

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from micro_projects import migrating
 from micro_projects.extensions import create_engine
+from micro_projects.ops import migrations
 from support.old_rows import old_rows
 
 pytestmark = pytest.mark.each_database
@@ -20,7 +20,7 @@ def costs(engine: sa.Engine) -> list[int]:
 
 def test_the_cost_includes_what_was_left_owed(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrating.upgrade(engine, "0035")
+    migrations.upgrade(engine, "0035")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
         rows.put("person", id=1)
@@ -31,7 +31,7 @@ def test_the_cost_includes_what_was_left_owed(databases, database_kind) -> None:
             rows.put("project", id=project, proposal_id=project + 10, state="closed", kind="goods")
             rows.put("settlement", project_id=project, paid=6_000, retention=500, owed=owed)
             rows.put("past_project", project_id=project, kind="goods", quantity=1_000, cost=6_500)
-    migrating.upgrade(engine)
+    migrations.upgrade(engine)
     assert costs(engine) == [6_500, 13_500]
-    migrating.downgrade(engine, "0035")
+    migrations.downgrade(engine, "0035")
     assert costs(engine) == [6_500, 6_500]

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from micro_projects import migrating
 from micro_projects.extensions import create_engine
+from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 
 pytestmark = pytest.mark.each_database
@@ -20,18 +20,22 @@ FIRST = {
 def all_of(engine: sa.Engine) -> tuple[object, ...]:
     with engine.connect() as connection:
         rows = [connection.exec_driver_sql(f"SELECT * FROM {table} ORDER BY id").all() for table in KEPT]
-        return rows, migrating.triggers_in(connection)
+        return rows, migrations.triggers_in(connection)
 
 
 def test_rows_stay_and_a_second_one_bars_the_way_back(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
-    migrating.upgrade(engine, "0047")
+    migrations.upgrade(engine, "0047")
     with old_rows(engine) as rows:
         for table, said in FIRST.items():
             rows.put(table, id=7, **said)
         rows.put("by_election", vacancy_id=7, how="elected", state="announced")
     before = all_of(engine)
-    for move, to in ((migrating.upgrade, "0048"), (migrating.downgrade, "0047"), (migrating.upgrade, "0048")):
+    for move, to in (
+        (migrations.upgrade, "0048"),
+        (migrations.downgrade, "0047"),
+        (migrations.upgrade, "0048"),
+    ):
         move(engine, to)
         assert all_of(engine) == before
     for table, why in (("seat_vacancy", "vacant twice"), ("suspension", "on notice again")):
@@ -39,5 +43,5 @@ def test_rows_stay_and_a_second_one_bars_the_way_back(databases, database_kind) 
             rows.put(table, **FIRST[table])
         before = all_of(engine)
         with pytest.raises(ValueError, match=why):
-            migrating.downgrade(engine, "0047")
+            migrations.downgrade(engine, "0047")
         assert all_of(engine) == before

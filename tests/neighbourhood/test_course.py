@@ -15,14 +15,14 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Suspension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.neighbourhood import handling_actions, queries, reply_actions
-from micro_projects.neighbourhood.actions import FOLLOW_CODE, Stranger
 from micro_projects.neighbourhood.checks import solved_by_reporter
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests import handling_actions, queries, reply_actions
+from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE, Stranger
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.integration
 

@@ -7,7 +7,7 @@ import pytest
 from makers.visits import Visits
 from micro_projects.neighbourhood.lists import actions
 from micro_projects.neighbourhood.lists.table import Entry
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 CANTEEN = Entry("长者食堂", whom="老人", how="刷卡", spot="一楼", unit="社区")
 LESSONS = CANTEEN._replace(name="四点半课堂")

@@ -7,9 +7,9 @@ import pytest
 from makers.matters import Reported
 from makers.visits import Visits
 from micro_projects.kernel.actor import Actor
-from micro_projects.neighbourhood import reply_actions
-from micro_projects.neighbourhood.actions import Stranger
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests import reply_actions
+from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.web.transactions import act
 
 
 def test_solved_is_said_of_the_answer_that_was_read(in_use: Reported) -> None:

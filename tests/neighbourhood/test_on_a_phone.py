@@ -9,7 +9,7 @@ from playwright.sync_api import Page
 from makers.matters import Reported
 from makers.pictures import picture
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import queries
+from micro_projects.neighbourhood.service_requests import queries
 from support import axe
 
 

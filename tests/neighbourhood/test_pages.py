@@ -18,9 +18,9 @@ from micro_projects.demo.filling import browser
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import rules
-from micro_projects.neighbourhood.actions import Stranger
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests import rules
+from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.models import Matter
 from support.founded import PASSWORD
 from support.statements import counted
 

@@ -7,8 +7,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from micro_projects.neighbourhood import rules
 from micro_projects.neighbourhood.lists.rules import meant
+from micro_projects.neighbourhood.service_requests import rules
 
 
 @pytest.mark.parametrize(

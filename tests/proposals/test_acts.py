@@ -23,7 +23,7 @@ from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import actions, page_queries, queries
@@ -31,7 +31,7 @@ from micro_projects.proposals.proposal.models import Second
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import overdue_actions
 from micro_projects.voting import checks as voting_checks
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

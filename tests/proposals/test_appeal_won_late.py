@@ -10,11 +10,11 @@ from makers.cycles import opened
 from makers.proposals import TEXT, Story
 from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.queries import entries_of
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

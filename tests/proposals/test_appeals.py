@@ -9,7 +9,6 @@ import sqlalchemy as sa
 
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as log
@@ -17,14 +16,15 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
-from micro_projects.proposals.proposal import letters, queries
+from micro_projects.proposals.proposal import notifications, queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import appeal_actions
-from micro_projects.web.acting import act
-from micro_projects.web.show import moment
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import moment
+from micro_projects.web.transactions import act
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -63,7 +63,7 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     story.pass_days(2)
     assert overdue() == [proposal.code]  # once
     told = list(db.session.scalars(sa.select(Letter.msgid).where(Letter.person_id == moderator.id)))
-    assert told.count(letters.APPEAL_WAITS) == 1
+    assert told.count(notifications.APPEAL_WAITS) == 1
     assert "议事会逾期没有决定" in client.get(f"/proposals/{proposal.code}").text
     # late is not lost: the council decides it all the same, and the cycle waits for it
     assert queries.appeal_open(story.cycle_id)

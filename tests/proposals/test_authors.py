@@ -14,20 +14,20 @@ from makers.cycles import opened
 from makers.pictures import picture
 from makers.proposals import TEXT, Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import actions as proposal_actions
-from micro_projects.proposals.proposal import letters, queries
+from micro_projects.proposals.proposal import notifications, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions import actions, rules
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -153,7 +153,8 @@ def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, clien
     tick(story.app)
     db.session.rollback()
     assert (
-        db.session.scalar(db.select(Letter.url).where(Letter.msgid == letters.UNSENT)) == f"/proposals/{code}"
+        db.session.scalar(db.select(Letter.url).where(Letter.msgid == notifications.UNSENT))
+        == f"/proposals/{code}"
     )
     assert client.get(f"/proposals/{code}").status_code == 404, "only its author reads it"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
@@ -201,7 +202,7 @@ def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> 
     visits, address = Visits(story.app, story.clock), f"/proposals/{proposal.code}"
     assert "不在本社区的名册上" in visits.sends("worker1", f"{address}/carry", 422)
     assert f"{address}/carry" not in visits.opens("worker1", address).html
-    assert not db.session.scalars(db.select(Letter).filter_by(msgid=letters.TO_CARRY)).all()
+    assert not db.session.scalars(db.select(Letter).filter_by(msgid=notifications.TO_CARRY)).all()
 
 
 def test_an_author_who_left_the_roll_is_offered_nothing_that_takes_the_roll(story: Story) -> None:

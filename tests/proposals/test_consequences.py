@@ -27,20 +27,20 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
-from micro_projects.proposals.proposal import letters, page_queries, queries
+from micro_projects.proposals.proposal import notifications, page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -261,7 +261,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
     with act() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
     assert proposal.state == "reconsidering"
-    assert told(letters.DISTRICT_ASKED) == [proposal.author_id]
+    assert told(notifications.DISTRICT_ASKED) == [proposal.author_id]
     refused(
         "not_allowed",
         lambda now: decision_actions.decide_finally(story.as_("officer"), proposal, YES, now),
@@ -301,7 +301,7 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     with act() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
-    assert told(letters.DISTRICT_NOT_ASKED) == [proposal.author_id]
+    assert told(notifications.DISTRICT_NOT_ASKED) == [proposal.author_id]
     assert "议事会表决过，不提请区里复议" in story.app.test_client().get(f"/proposals/{proposal.code}").text
     story.pass_days(34)
     assert queries.by_id(proposal.id).state == "refused_finally"

@@ -7,7 +7,6 @@ import pytest
 from sqlalchemy import select
 
 from makers.cycles import opened
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
@@ -15,13 +14,14 @@ from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal import actions, letters
+from micro_projects.proposals.proposal import actions, notifications
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.founded import PASSWORD
 
@@ -77,7 +77,7 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     (line,) = desk_lines(story.as_("moderator"), story.now, "请通知开会")
     until = last_minute(line["deadline"] + AHEAD)
-    assert story.as_("moderator").id in told(letters.ASK_COMES)
+    assert story.as_("moderator").id in told(notifications.ASK_COMES)
     assert f"议事会可以在{until}前提请区里复议一次" in client.get(f"/proposals/{proposal.code}").text
     sign_in(client, "moderator")
     form = client.get(line["url"]).text
@@ -135,19 +135,19 @@ def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, c
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
         if lapsed:
             actions.lapse(CLOCK_ACTOR, proposal, now)
-    assert told(letters.LAPSED_DEFERRED) == [author.id] * lapsed
+    assert told(notifications.LAPSED_DEFERRED) == [author.id] * lapsed
     assert ("可以带着附议再提" in client.get(f"/proposals/{proposal.code}").text) is lapsed
     following = opened(story.founded, story.now, year=2027).id
     story.pass_days(1)
-    assert told(letters.TO_CARRY) == []  # its rule pack is still on notice
+    assert told(notifications.TO_CARRY) == []  # its rule pack is still on notice
     story.pass_days(13)
-    assert told(letters.TO_CARRY) == [author.id]
+    assert told(notifications.TO_CARRY) == [author.id]
     sign_in(client, "resident01")
     assert "可以连同附议带到2027年度" in client.get("/letters").text
     with act() as now:
         actions.carry(author, proposal, cycles.by_id(following), now)
     story.pass_days(30)
-    assert told(letters.TO_CARRY) == [author.id]
+    assert told(notifications.TO_CARRY) == [author.id]
     assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text
 
 
@@ -157,8 +157,8 @@ def test_reminded_twice_and_promised_nothing_once_that_time_is_over(story, clien
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     until = cycles.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
     story.pass_days((until - story.now).days + 1)
-    assert told(letters.TO_CARRY) == [proposal.author_id] * 2
+    assert told(notifications.TO_CARRY) == [proposal.author_id] * 2
     with act() as now:
         actions.lapse(CLOCK_ACTOR, proposal, now)
-    assert (told(letters.LAPSED_DEFERRED), told(letters.LAPSED)) == ([], [proposal.author_id])
+    assert (told(notifications.LAPSED_DEFERRED), told(notifications.LAPSED)) == ([], [proposal.author_id])
     assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text

@@ -8,7 +8,7 @@ import pytest
 
 from makers.pictures import PDF
 from makers.proposals import Story
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.client import Client
 from support.people import People
 

@@ -8,7 +8,7 @@ from makers.troubles import Neighbourhood
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import page_queries, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 

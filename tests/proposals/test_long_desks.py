@@ -11,7 +11,7 @@ from micro_projects.kernel.actor import Holding
 from micro_projects.kernel.desk import MOST
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.screening import actions as screening
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

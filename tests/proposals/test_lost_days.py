@@ -11,17 +11,17 @@ from makers import outages
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUR = timedelta(hours=1)

@@ -8,7 +8,7 @@ import pytest
 from makers.proposals import TEXT
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -21,7 +21,7 @@ from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import queries as heads
 from micro_projects.extensions import TRIGGERS, db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import checks, due_queries
 from micro_projects.proposals.proposal import actions, disclosure_actions, queries
@@ -29,7 +29,7 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import voids
 from support.voting import Story
 

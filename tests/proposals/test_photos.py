@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

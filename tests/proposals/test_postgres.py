@@ -9,7 +9,7 @@ from makers.proposals import TEXT, Story
 from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres]

@@ -21,8 +21,8 @@ from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import urgent_actions
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 PLANNED = timedelta(days=21)

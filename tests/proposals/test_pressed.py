@@ -13,10 +13,10 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.walker import Walker
 

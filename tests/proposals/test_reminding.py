@@ -8,14 +8,14 @@ import pytest
 
 from makers import conditions
 from makers.proposals import Story
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places.calendar_rules import take_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.conditions.queries import freeze_by
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -10,7 +10,6 @@ from makers import holidays, outages
 from makers.objecting import Objecting
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
@@ -21,7 +20,8 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 

@@ -20,16 +20,16 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.open_data.tables import proposal_rows
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals import answers, due_queries
+from micro_projects.proposals import due_queries, hooks
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.freezing.queries import roll_until
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.messages import fill
+from micro_projects.web.transactions import act
 from support import examined, voids
 from support.voting import CONDITIONS, Story
 
@@ -118,7 +118,7 @@ def test_winners_that_are_all_deferred_hold_the_year_no_longer(year: Story) -> N
     codes = year.codes
     assert {queries.by_code(code).state for code in codes} <= {"deferred", "lapsed"}
     year.pass_days(30)
-    assert not answers.unfinished(year.cycle.id)
+    assert not hooks.unfinished(year.cycle.id)
     assert not db.session.scalar(select(due_queries.cycle_waits(literal(year.cycle.id))))
     assert year.cycle.state == "ended"
     assert all(queries.waits_to_be_carried(queries.by_code(code)) for code in codes)

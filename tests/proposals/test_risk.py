@@ -26,7 +26,7 @@ from micro_projects.proposals.conditions.rules import ASPECTS, Aspect
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

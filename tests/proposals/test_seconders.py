@@ -10,9 +10,9 @@ from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -11,12 +11,12 @@ from makers.council import Council
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.statements import VISITOR, counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

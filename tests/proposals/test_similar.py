@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from sqlalchemy import delete, select
 
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import queries

@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUSEMATE, NEIGHBOUR = "resident02", "resident03"

@@ -11,7 +11,7 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions.actions import correct
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 SERVICE = replace(TEXT, kind="service")

@@ -10,7 +10,7 @@ import pytest
 from makers.proposals import TEXT, Story
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 if TYPE_CHECKING:

@@ -9,18 +9,18 @@ import pytest
 from makers import conditions
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects import starting
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.extensions import db
 from micro_projects.front import indexing
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
+from micro_projects.ops import startup
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.withheld import withheld_words
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -128,6 +128,6 @@ def test_an_upgrade_takes_it_out_of_the_search(story: Story) -> None:
     with act() as now:  # as an earlier release left it
         indexing.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
     assert proposal.code in pages.sees("", "/search?q=摔倒")
-    starting.derive()
+    startup.derive()
     assert proposal.code not in pages.sees("", "/search?q=摔倒")
     assert proposal.code in pages.sees("", "/search?q=座椅")

@@ -9,9 +9,9 @@ import openpyxl
 import pytest
 from click.testing import CliRunner
 
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
+from micro_projects.cli.validate_import import Answer, Asked, answer
 from micro_projects.kernel.money import Money
-from micro_projects.reading import Answer, Asked, answer
 from micro_projects.voting.simulation import running
 
 ROLL = """\

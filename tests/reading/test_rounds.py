@@ -6,8 +6,8 @@ import json
 
 import pytest
 
+from micro_projects.cli.validate_import import Asked, answer
 from micro_projects.kernel.refusal import Refused
-from micro_projects.reading import Asked, answer
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.simulation.running import SAMPLE
 

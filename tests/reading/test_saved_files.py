@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from micro_projects.reading import Asked, answer
+from micro_projects.cli.validate_import import Asked, answer
 
 FILES: dict[str, dict[str, Any]] = json.loads(Path(__file__).with_name("files.json").read_text("utf-8"))
 

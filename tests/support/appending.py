@@ -26,8 +26,8 @@ def main(name: str, target: int) -> None:
     from micro_projects.kernel import canonical
     from micro_projects.kernel.actor import CLOCK_ACTOR
     from micro_projects.kernel.tlog import merkle
-    from micro_projects.web.acting import act
-    from micro_projects.web.sentence import say
+    from micro_projects.web.i18n.messages import say
+    from micro_projects.web.transactions import act
     from support import disclosed
 
     disclosed.only_made_up()

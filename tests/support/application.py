@@ -11,7 +11,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from micro_projects import app as made
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.community.people.vault import Vault
 from micro_projects.extensions import create_engine, db
 from micro_projects.settings import Settings
@@ -35,7 +35,7 @@ def own(settings: Settings) -> tuple[str, ...]:
 @cache
 def connect() -> None:
     """What packages ask of each other is registered for good: not only where a test has patched the register."""
-    packages.connect()
+    registry.connect()
 
 
 def new(settings: Settings, clock: Clock) -> Flask:

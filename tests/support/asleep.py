@@ -12,18 +12,18 @@ EVERY = 100
 
 def watch() -> None:
     """From now on this process finds a kind of work that is due though the clock would have passed it by."""
-    from micro_projects import clockwork
     from micro_projects.extensions import db
-    from micro_projects.kernel.due import Due, Job
-    from micro_projects.web.acting import now
+    from micro_projects.kernel.jobs import Due, Job
+    from micro_projects.server import scheduler
+    from micro_projects.web.transactions import now
 
-    asked, awake = itertools.count(), clockwork.awake
+    asked, awake = itertools.count(), scheduler.awake
 
     def due(of: set[str]) -> set[tuple[str, str]]:
-        return {(job.name, one.key) for job in clockwork.jobs() if job.name in of for one in job.due(now())}
+        return {(job.name, one.key) for job in scheduler.jobs() if job.name in of for one in job.due(now())}
 
     def asleep(found: list[Job]) -> set[str]:
-        return {job.name for job in clockwork.jobs()} - {job.name for job in found}
+        return {job.name for job in scheduler.jobs()} - {job.name for job in found}
 
     @wraps(awake)
     def watched() -> list[Job]:
@@ -34,14 +34,14 @@ def watch() -> None:
             assert not missed, f"due, but not among what it says: {sorted(missed)}"
         return found
 
-    due_of = clockwork.due_of
+    due_of = scheduler.due_of
 
     @wraps(due_of)
-    def compared(job: Job, at: datetime, read: clockwork.Read | None = None) -> list[Due]:
+    def compared(job: Job, at: datetime, read: scheduler.Read | None = None) -> list[Due]:
         found = due_of(job, at, read)
         if job.turns_on and not found and (missed := list(job.due(at))):
             db.session.rollback()  # another thread may have done it since this one began to read
             assert due_of(job, at) or not list(job.due(at)), f"due, but not by what it turns on: {missed}"
         return found
 
-    clockwork.awake, clockwork.due_of = watched, compared
+    scheduler.awake, scheduler.due_of = watched, compared

@@ -40,11 +40,11 @@ def stamp(url: str) -> None:
     """Say that a database made from the models stands at the newest migration."""
     from alembic import command
 
-    from micro_projects import migrating
+    from micro_projects.ops import migrations
 
     engine = create_engine(url, poolclass=sa.NullPool)
     with engine.connect() as connection:
-        command.stamp(migrating.config(connection), "head")
+        command.stamp(migrations.config(connection), "head")
         connection.commit()
     engine.dispose()
 

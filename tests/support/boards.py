@@ -11,7 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
 
 BOARD = "社区公告栏"

@@ -33,7 +33,7 @@ Fill = Callable[[str], None]
 
 def make_tables(url: str) -> None:
     """Every table and trigger, in an empty database."""
-    from micro_projects.schema import create_all
+    from micro_projects.ops.schema import create_all
 
     engine = create_engine(url, poolclass=NullPool)
     create_all(engine)

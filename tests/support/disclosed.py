@@ -87,7 +87,7 @@ def _made_up() -> bool:
 def never_made(folder: Path) -> set[str]:
     """The kinds that no test of this run made."""
     from micro_projects.kernel.disclosure import disclosure_kinds
-    from micro_projects.packages import modules
+    from micro_projects.registry import modules
 
     made = set((folder / "kinds-made").read_text().split())
     listed = {kind.code for module in modules("disclosures") for kind in module.KINDS}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask import current_app
 
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 
@@ -17,6 +17,6 @@ def findings() -> list[str]:
     db.session.rollback()
     sign_due(current_app._get_current_object())
     db.session.rollback()
-    checks = [check for module in packages.modules("checks") for check in module.CHECKS]
+    checks = [check for module in registry.modules("checks") for check in module.CHECKS]
     said = [one.what for check in checks for one in check()]
     return [what for what in said if not any(cut in what for cut in SHORT_CUTS)]

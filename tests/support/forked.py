@@ -63,6 +63,6 @@ class Forked:
 
 def command(*words: str) -> None:
     """What `micro-projects WORDS` does."""
-    from micro_projects.commands import attach
+    from micro_projects.cli.main import attach
 
     attach()(words)

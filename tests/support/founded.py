@@ -19,7 +19,7 @@ def fill(folder: Path, url: str) -> None:
     from micro_projects.disclosure.signing.signer import sign_due
     from micro_projects.extensions import db
     from micro_projects.kernel.clock import ManualClock
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     home = folder / f"founded-{url.split(':')[0].split('+')[0]}"
     environment = {

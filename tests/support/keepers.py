@@ -6,7 +6,7 @@ from micro_projects.extensions import db
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers.models import KeyShare
 from micro_projects.voting.keepers.words import Share
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 LOGINS = {"moderator": "moderator", "affairs": "affairs", "auditor": "auditor"}

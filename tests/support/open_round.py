@@ -31,9 +31,9 @@ def _fill(folder: Path, made: str) -> None:
     from micro_projects.community.people.actions import hash_password
     from micro_projects.demo.founding import found
     from micro_projects.extensions import db
-    from micro_projects.kernel.calls import calls
     from micro_projects.kernel.clock import ManualClock
-    from micro_projects.web.acting import act
+    from micro_projects.kernel.hooks import calls
+    from micro_projects.web.transactions import act
     from support.boards import HEARD, hang
     from support.voting import Story
 

@@ -6,20 +6,20 @@ from collections.abc import Callable
 
 from flask import Flask
 
-from micro_projects import clockwork
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
-from micro_projects.web.acting import now
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.server import scheduler
+from micro_projects.web.transactions import now
 
 
 def job_of(name: str) -> Job:
-    return next(job for job in clockwork.jobs() if job.name == name)
+    return next(job for job in scheduler.jobs() if job.name == name)
 
 
 def carry_out(app: Flask, job: Job, found: list[Due]) -> int:
     """How many of these the clock does."""
-    with clockwork._set(clockwork._going, clockwork._Going(app, lambda: None, clockwork.PACE)):
-        done = sum(clockwork._do(job, due) for due in found)
+    with scheduler._set(scheduler._going, scheduler._Going(app, lambda: None, scheduler.PACE)):
+        done = sum(scheduler._do(job, due) for due in found)
     db.session.rollback()
     db.session.expire_all()
     return done

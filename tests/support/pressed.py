@@ -10,7 +10,7 @@ from hypothesis import currently_in_test_context
 
 from micro_projects.app import create_app
 from micro_projects.settings import from_environment
-from micro_projects.web.acting import ACTED
+from micro_projects.web.transactions import ACTED
 from support.sent_again import ONLY_LOOKS
 
 WRITE_NOTHING = f"""{ONLY_LOOKS}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 
 if TYPE_CHECKING:
     import pytest

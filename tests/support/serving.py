@@ -19,7 +19,7 @@ from support.forked import Forked, command
 
 PATIENCE = 300
 """Seconds for what takes one or two on an idle machine."""
-COMMAND = "from micro_projects.commands import attach; attach()()"
+COMMAND = "from micro_projects.cli.main import attach; attach()()"
 """For `python -c`: the program's command in a process started anew."""
 
 

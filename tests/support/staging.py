@@ -21,7 +21,7 @@ def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
     from micro_projects.community.people.actions import hash_password
     from micro_projects.demo.founding import found
     from micro_projects.extensions import db
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     password = hash_password(PASSWORD)
     with continued(home, url, at) as stage:

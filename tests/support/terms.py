@@ -7,8 +7,8 @@ from datetime import timedelta
 from micro_projects.community.people import actions, queries
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 
 def leaves(founded, login: str, role: str, in_days: int = 0) -> None:

@@ -22,7 +22,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import kept, naming, rundir
 from support.databases import Databases
 from support.kept import Stand

@@ -114,13 +114,13 @@ def ended(folder: Path) -> datetime:
 
 
 def _play(lives: Sequence[Life], folder: Path, url: str) -> None:
-    from micro_projects import migrating
+    from micro_projects.ops import migrations
     from support import twenty_approving
     from support.ledger_watch import watched
 
     engine = create_engine(url, poolclass=NullPool)
-    migrating.clear(engine)
-    migrating.upgrade(engine)
+    migrations.clear(engine)
+    migrations.upgrade(engine)
     engine.dispose()
     with staged(folder / "twenty-home", url, BEGAN) as stage, watched(stage.app):
         cast = twenty_approving.approved(stage, lives)

@@ -23,8 +23,8 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.twenty import Cast, Life, Played
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from makers.projects import credit
 from micro_projects.demo import meeting
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.visitor import Page
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support import twenty_buying as buying
 from support.twenty import Cast, Played, among
 

@@ -13,8 +13,8 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.hooks import calls
+from micro_projects.web.formatting import ZONE
 from support.twenty import Cast, Life, Played, among
 
 if TYPE_CHECKING:

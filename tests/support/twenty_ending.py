@@ -12,7 +12,7 @@ from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.pictures import picture
 from micro_projects.execution.project import queries as projects
 from micro_projects.supervision.evaluations import queries as evaluations
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.twenty import Cast, Played, among
 from support.twenty_building import NEXT_CONTRACT, pay, remaining
 from support.twenty_buying import usual_firm

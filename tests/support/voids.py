@@ -11,10 +11,10 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 
@@ -22,7 +22,7 @@ def void(story: Story, ground: str = "channel") -> None:
     """Moved and carried."""
     with act() as now:
         result_actions.ask_void(story.actor("council01"), story.round, ground, "有问题。", now)
-        answers.void_decided(story.round.id, "carry", story.actor("moderator"), now)
+        hooks.void_decided(story.round.id, "carry", story.actor("moderator"), now)
 
 
 def adopted(story: Story, ballots: list[list[str]]) -> Notice:

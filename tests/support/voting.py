@@ -12,7 +12,6 @@ from flask import Flask
 from sqlalchemy import func, select
 
 from makers import conditions as condition_makers
-from micro_projects.clockwork import tick
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.models import Cycle
@@ -28,12 +27,13 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 CONDITIONS = ("risk", "legality", "consent", "maintainer")
@@ -238,7 +238,7 @@ class Story:
     @kept
     def adopt(self) -> Round:
         """The council's motion is carried; D3 follows by the clock."""
-        from micro_projects.voting.answers import result_decided
+        from micro_projects.voting.hooks import result_decided
 
         with act() as now:
             result_decided(self.round.id, "carry", self.actor("moderator"), now)

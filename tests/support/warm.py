@@ -15,7 +15,7 @@ import threading
 from pathlib import Path
 from typing import IO, Any
 
-from micro_projects.sqlite import PRAGMAS
+from micro_projects.db.sqlite import PRAGMAS
 
 FILE = "db.sqlite3"
 _AS_TOLD = (

@@ -11,7 +11,7 @@ from flask import Flask
 from micro_projects.community.people.actions import hash_password
 from micro_projects.demo.founding import Founded, found
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.kept import kept
 from support.voting import Story
 

@@ -10,11 +10,11 @@ from micro_projects.execution.funds import queries as funds
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as groups
 from micro_projects.voting.results import actions as results
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import voids
 from support.voting import Story
 
@@ -162,9 +162,9 @@ def test_a_motion_to_void_and_the_log_promise_what_is_repeated(
     assert again in sees("council01", FIRST)
     with act() as now:
         results.ask_void(story.actor("council01"), story.round, "list", "费用不符。", now)
-        [due] = answers.voids_due(story.round.place_id, now)
+        [due] = hooks.voids_due(story.round.place_id, now)
         assert again in repr(due)
-        answers.void_decided(story.round.id, "carry", story.actor("moderator"), now)
+        hooks.void_decided(story.round.id, "carry", story.actor("moderator"), now)
     story.to(story.clock.now())
     assert again in sees("council01", "/log/QH/entries")
 

@@ -9,7 +9,7 @@ import pytest
 
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points.rules import Where
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.statements import counted
 from support.voting import Story

@@ -22,7 +22,7 @@ from micro_projects.voting.rounds import households
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples.models import MarkSample
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers, voids
 from support.terms import takes_office
 from support.voting import Story

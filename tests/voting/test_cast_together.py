@@ -15,8 +15,8 @@ from micro_projects.extensions import db
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.actions import Sent, cast_all
-from micro_projects.web.acting import act
-from micro_projects.web.together import together, waiting
+from micro_projects.web.group_commit import together, waiting
+from micro_projects.web.transactions import act
 from support.crowd import PATIENCE, at_once, codes
 from support.voting import Story
 

@@ -15,7 +15,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import PATIENCE
 from support.voting import Story
 

@@ -10,7 +10,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.voting import Story
 

@@ -20,22 +20,22 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting import answers, checks, round_course
+from micro_projects.voting import checks, hooks, round_course
 from micro_projects.voting.entry import queries as entry_queries
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import actions as round_actions
-from micro_projects.voting.rounds import keys, letters, queries, roots, telling
+from micro_projects.voting.rounds import keys, notifications, queries, roots, telling
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import fill
-from micro_projects.web.show import last_minute, moment
+from micro_projects.web.formatting import last_minute, moment
+from micro_projects.web.i18n.messages import fill
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.voting import CONDITIONS, Story
 
@@ -62,7 +62,7 @@ def test_what_is_frozen_is_disclosed_and_hashed(frozen: Story) -> None:
     for line in queries.projects(round_.id):
         assert line.text_hash is not None
         assert line.text_hash.hex() in facts.decode()
-        assert answers.resolved_hash(line.proposal_id) is None  # not counted yet
+        assert hooks.resolved_hash(line.proposal_id) is None  # not counted yet
 
 
 def test_the_opinions_price_is_the_cost(story: Story) -> None:
@@ -92,7 +92,7 @@ def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
     assert states() == {"齐备": "on_ballot", "缺同意": "deferred"}
     late = db.session.scalars(select(Proposal).where(Proposal.title == "缺同意")).one()
     told = db.session.scalars(select(Letter).where(Letter.url == f"/proposals/{late.code}")).all()
-    assert [one.person_id for one in told if one.msgid == letters.DEFERRED] == [late.author_id]
+    assert [one.person_id for one in told if one.msgid == notifications.DEFERRED] == [late.author_id]
     waited = story.clock.now() - story.round.state_since
     assert waited < timedelta(days=1)
 
@@ -132,11 +132,11 @@ def test_too_few_extends_once_then_the_council_resolves(voting: Story, monkeypat
     assert not queries.sealed(round_.id)
     assert round_.key_destroyed_at is not None
     assert queries.turnout(round_.id) == {"web": 4}
-    due = answers.proposals_due(round_.place_id, voting.clock.now())
+    due = hooks.proposals_due(round_.place_id, voting.clock.now())
     assert [d.code for d in due] == voting.codes
     with act() as now:
         for item, choice in zip(due, ("carry", "lose", "carry"), strict=True):
-            answers.proposal_decided(item.subject.id, choice, voting.actor("moderator"), now)
+            hooks.proposal_decided(item.subject.id, choice, voting.actor("moderator"), now)
     voting.to(voting.clock.now())
     assert voting.round.state == "adopted"
     assert sorted(states().values()) == ["not_funded", "selected", "selected"]
@@ -175,15 +175,15 @@ def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:
         shown = current_app.test_client().get(page).text
         assert "居民议事会逐项表决" in shown
         assert ">居民投票<" not in shown
-    due = answers.proposals_due(story.round.place_id, story.clock.now())
+    due = hooks.proposals_due(story.round.place_id, story.clock.now())
     for item in due:
         with act() as now:
-            answers.proposal_decided(item.subject.id, "carry", story.actor("moderator"), now)
+            hooks.proposal_decided(item.subject.id, "carry", story.actor("moderator"), now)
     # 450,000 to decide over: the second no longer fits
     assert states() == {"一": "selected", "二": "not_funded", "三": "selected"}
     assert story.round.state == "adopted"
     with pytest.raises(Refused, match="not_counted"), act() as now:
-        answers.proposal_decided(due[0].subject.id, "carry", story.actor("moderator"), now)
+        hooks.proposal_decided(due[0].subject.id, "carry", story.actor("moderator"), now)
 
 
 def counting(round_: Round) -> str:
@@ -237,7 +237,7 @@ def ask_void(story: Story) -> None:
 def decide_void(story: Story, choice: str = "carry") -> None:
     by, round_ = story.actor("moderator"), story.round
     with act() as now:
-        answers.void_decided(round_.id, choice, by, now)
+        hooks.void_decided(round_.id, choice, by, now)
 
 
 def test_the_lot_of_a_tie_leaves_the_desks_when_the_round_is_void(story: Story) -> None:
@@ -259,7 +259,7 @@ def test_a_voided_round_is_held_again(voting: Story) -> None:
     voting.close()
     assert sorted(states().values()) == ["not_funded", "not_funded", "selected"]
     ask_void(voting)
-    assert [d.code for d in answers.voids_due(voting.round.place_id, voting.clock.now())] == ["FT-LH-2026-R1"]
+    assert [d.code for d in hooks.voids_due(voting.round.place_id, voting.clock.now())] == ["FT-LH-2026-R1"]
     decide_void(voting)
     assert voting.round.state == "void"
     assert set(states().values()) == {"on_ballot"}
@@ -272,7 +272,7 @@ def test_a_voided_round_is_held_again(voting: Story) -> None:
     assert voting.close().state == "counted"
     # a second void needs the district
     ask_void(voting)
-    assert answers.voids_due(voting.round.place_id, voting.clock.now()) == []
+    assert hooks.voids_due(voting.round.place_id, voting.clock.now()) == []
     with pytest.raises(Refused) as refused:
         decide_void(voting)
     assert refused.value.refusal.code == "needs_consent"
@@ -343,13 +343,13 @@ def test_an_adopted_result_is_not_voided_by_a_motion_that_still_waited(voting: S
     voting.close()
     ask_void(voting)
     with act() as now:
-        answers.result_decided(voting.round.id, "carry", voting.actor("moderator"), now)
+        hooks.result_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     assert voting.round.state == "adopted"
     with pytest.raises(Refused) as refused:
         decide_void(voting)  # from here on only an objection against D3 does it
     assert refused.value.refusal.code == "round_over"
     assert voting.round.state == "adopted"
-    assert answers.voids_due(voting.round.place_id, voting.clock.now()) == []
+    assert hooks.voids_due(voting.round.place_id, voting.clock.now()) == []
     assert not [request for _, request in queries.for_desk([voting.round.path]) if request]
 
 
@@ -396,11 +396,9 @@ def test_losing_the_motion_to_adopt_changes_nothing(voting: Story) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     with act() as now:
-        answers.result_decided(voting.round.id, "lose", voting.actor("moderator"), now)
+        hooks.result_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     assert voting.round.state == "counted"
-    assert [d.code for d in answers.results_due(voting.round.place_id, voting.clock.now())] == [
-        "FT-LH-2026-R1"
-    ]
+    assert [d.code for d in hooks.results_due(voting.round.place_id, voting.clock.now())] == ["FT-LH-2026-R1"]
     assert calls("interested", "round", voting.round.id) == set()
 
 
@@ -410,10 +408,10 @@ def test_down_for_forty_days(frozen: Story) -> None:
     frozen.to(frozen.round.closes_at + timedelta(days=40))
     assert frozen.round.state == "counted"
     frozen.adopt()
-    chain = {answers.resolved_hash(p.id) for p in db.session.scalars(select(Proposal))}
+    chain = {hooks.resolved_hash(p.id) for p in db.session.scalars(select(Proposal))}
     assert None not in chain
     assert len(chain) == 3
-    costs = [answers.resolved_cost(p.id) for p in db.session.scalars(select(Proposal).order_by(Proposal.id))]
+    costs = [hooks.resolved_cost(p.id) for p in db.session.scalars(select(Proposal).order_by(Proposal.id))]
     assert costs == [Money.yuan(60_000), None, None]
 
 
@@ -479,13 +477,13 @@ def test_every_step_is_disclosed_in_order(voting: Story) -> None:
 
 def test_the_desk(voting: Story) -> None:
     now = voting.clock.now()
-    assert [i.endpoint for i in answers.desk(voting.actor("resident01"), now)] == ["voting.vote"]
+    assert [i.endpoint for i in hooks.desk(voting.actor("resident01"), now)] == ["voting.vote"]
     voting.cast("resident01", voting.codes[0])
-    assert answers.desk(voting.actor("resident01"), now) == []
+    assert hooks.desk(voting.actor("resident01"), now) == []
     voting.cast_many([[voting.codes[0]]] * 16, first=2)
-    assert answers.desk(voting.actor("moderator"), now) == []
+    assert hooks.desk(voting.actor("moderator"), now) == []
     voting.close()
-    assert [i.endpoint for i in answers.desk(voting.actor("moderator"), voting.clock.now())] == [
+    assert [i.endpoint for i in hooks.desk(voting.actor("moderator"), voting.clock.now())] == [
         "voting.result"
     ]
 
@@ -493,13 +491,13 @@ def test_the_desk(voting: Story) -> None:
 def test_a_proposals_life(voting: Story) -> None:
     proposal = db.session.scalars(select(Proposal).where(Proposal.title == "健身角")).one()
     with voting.app.test_request_context():
-        before = answers.proposal_life(proposal.id)
+        before = hooks.proposal_life(proposal.id)
         assert before is not None
         assert before["url"] == "/rounds/FT-LH-2026-R1"
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     with voting.app.test_request_context():
-        after = answers.proposal_life(proposal.id)
+        after = hooks.proposal_life(proposal.id)
         assert after is not None
         assert "没有入选" in after["reason"]
 

@@ -10,19 +10,20 @@ from sqlalchemy import event, func, select, text, update
 from sqlalchemy.exc import DBAPIError, IntegrityError
 from sqlalchemy.orm import Session
 
-from micro_projects import bulk, migrating
-from micro_projects.clockwork import tick
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.actions import remove_from_roll
+from micro_projects.db import bulk
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require
+from micro_projects.ops import migrations
+from micro_projects.server.scheduler import tick
 from micro_projects.voting import checks, jobs
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import actions, enrolment, queries
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot
 from support.client import Client
 from support.statements import counted
@@ -169,7 +170,7 @@ def test_going_back_a_release_writes_what_waits(story: Story) -> None:
         enrolment.write_some(story.round)
     db.session.rollback()
     ballot.stamp(db.engine.url.render_as_string(hide_password=False))
-    migrating.downgrade(db.engine, "0028")
+    migrations.downgrade(db.engine, "0028")
     assert written() == roll
 
 

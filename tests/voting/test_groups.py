@@ -16,7 +16,7 @@ from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.voting import Story
 

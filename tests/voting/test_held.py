@@ -16,7 +16,7 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import deferring, page_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.machine import MACHINE
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.statements import VISITOR, counted
 
 pytestmark = pytest.mark.integration

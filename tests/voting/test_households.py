@@ -14,7 +14,7 @@ from micro_projects.community.people.roll import resident_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import answers, checks
+from micro_projects.voting import checks, hooks
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
@@ -26,7 +26,7 @@ from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.results import receipt_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.client import Client
 from support.voting import Story
@@ -88,7 +88,7 @@ def test_whoever_lives_there_casts_the_one_ballot(voting: Story) -> None:
     one, other = voting.codes
     assert voting.round.roll_size == 150
     voting.cast("resident01", one)
-    assert answers.desk(voting.actor("resident02"), voting.clock.now()) == []
+    assert hooks.desk(voting.actor("resident02"), voting.clock.now()) == []
     voting.cast("resident02", other)
     assert turnout(voting) == {"web": 1}
     by_letter(voting, "resident01", one)

@@ -10,7 +10,7 @@ import pytest
 
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = pytest.mark.integration

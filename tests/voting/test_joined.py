@@ -26,7 +26,7 @@ from micro_projects.voting.codes.rules import LETTER_LENGTH, Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.rounds import casting, casting_queries, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.voting import Story
 

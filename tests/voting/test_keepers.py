@@ -27,8 +27,8 @@ from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.keepers import LOGINS, confirm, frozen, opened, take
 from support.papers import entry_of, handed_in, leave_office
 from support.voting import Story

@@ -9,8 +9,8 @@ import pytest
 
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers.words import words
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute, short_day
+from micro_projects.web.formatting import last_minute, short_day
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.keepers import confirm, frozen, opened, take
 from support.papers import leave_office

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from makers.cycles import opened
-from micro_projects.voting import answers
-from micro_projects.web.acting import act
+from micro_projects.voting import hooks
+from micro_projects.web.transactions import act
 from support import voids
 from support.voting import Story
 
@@ -29,7 +29,7 @@ def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> No
     one, _other = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
     with act() as now:
-        answers.proposal_decided(one.id, "carry", story.actor("moderator"), now)
+        hooks.proposal_decided(one.id, "carry", story.actor("moderator"), now)
     voids.void(story)
     page = sees("resident02", f"/proposals/{one.code}")
     assert ("表决作废" in page, "投票作废" in page) == (True, False)

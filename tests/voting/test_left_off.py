@@ -19,15 +19,15 @@ from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of, parts
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import sheet
 from micro_projects.proposals.proposal.showing import first_sentence
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support import voids
 from support.statements import VISITOR, counted
 from support.voting import CONDITIONS, Story

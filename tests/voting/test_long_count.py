@@ -8,19 +8,19 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import event, select
 
-from micro_projects.clockwork import done_work, tick
 from micro_projects.community.letters import actions as letters
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log import lots
 from micro_projects.extensions import db
-from micro_projects.kernel.due import meanwhile
+from micro_projects.kernel.jobs import meanwhile
+from micro_projects.server.scheduler import done_work, tick
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
 from micro_projects.voting.opening import queries as opening_queries
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]

@@ -26,13 +26,13 @@ from flask import Flask
 
 from config import from_environment
 from micro_projects.app import create_app
-from micro_projects.clockwork import tick
 from micro_projects.community.people import queries as people
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.rounds import casting, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot
 from support.client import Client
 from support.databases import Databases

@@ -11,9 +11,9 @@ from voting.test_reconcile import disclosed, doctor, explain, voted
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
@@ -40,9 +40,9 @@ def test_the_council_resolves_and_the_page_says_why(greedy: Story, client) -> No
     assert "没有一张有效" in b"".join(part.body for part in notices.parts(entry)).decode()
     page = client.get(f"/rounds/{round_.code}").text
     assert ("第1轮居民投票" in page, "没有一张有效" in page, "延长" in page) == (True, True, False)
-    [due] = answers.proposals_due(round_.place_id, greedy.clock.now())
+    [due] = hooks.proposals_due(round_.place_id, greedy.clock.now())
     with act() as now:
-        answers.proposal_decided(due.subject.id, "lose", greedy.actor("moderator"), now)
+        hooks.proposal_decided(due.subject.id, "lose", greedy.actor("moderator"), now)
     greedy.to(greedy.clock.now())
     assert (greedy.round.state, greedy.round.key_destroyed_at is None) == ("adopted", False)
     assert queries.notice_of(round_.id) is not None
@@ -61,7 +61,7 @@ def test_verify_says_that_the_council_resolved_and_misses_no_records(greedy: Sto
     voted(greedy, [], 2, BLANK, 2)
     [proposal] = queries.proposals_of(greedy.round.id)
     with act() as now:
-        answers.proposal_decided(proposal.id, "carry", greedy.actor("moderator"), now)
+        hooks.proposal_decided(proposal.id, "carry", greedy.actor("moderator"), now)
     greedy.to(greedy.clock.now())
     (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
     report = asked(tmp_path / "bundle.zip")[1]
@@ -80,8 +80,8 @@ def test_with_a_ballot_missing_it_is_held_again(greedy: Story, client) -> None:
     explain(greedy, paper="票箱里少了一张，没有找到。")
     greedy.to(greedy.clock.now())
     round_, now = greedy.round, greedy.clock.now()
-    assert answers.results_due(round_.place_id, now) == answers.proposals_due(round_.place_id, now) == []
-    assert len(answers.voids_due(round_.place_id, now)) == 1
+    assert hooks.results_due(round_.place_id, now) == hooks.proposals_due(round_.place_id, now) == []
+    assert len(hooks.voids_due(round_.place_id, now)) == 1
     with pytest.raises(Refused):
         greedy.adopt()
     page = client.get(f"/rounds/{round_.code}/result").text

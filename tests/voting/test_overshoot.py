@@ -15,7 +15,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.voting.rounds import queries, rules
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = pytest.mark.integration

@@ -18,7 +18,7 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import run_actions as paper_run_actions
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.voting import Story
 

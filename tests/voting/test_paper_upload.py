@@ -19,7 +19,7 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperEntry
 from micro_projects.voting.paper.rules import ENTERED_BY_YOU
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.statements import counted
 from support.voting import Story

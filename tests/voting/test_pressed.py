@@ -10,11 +10,11 @@ from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import LogEntry, Lot
 from micro_projects.extensions import db
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.samples import actions as sample_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.voting import Story
 from support.walker import Walker
@@ -47,18 +47,18 @@ def test_the_district_is_asked_for_a_second_void_only(voting: Story, as_) -> Non
     assert "同意交议事会表决" not in page.text
     assert "作废动议" not in district.get("/desk").text
     with act() as now:
-        answers.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
+        hooks.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     voting.pass_days(1)
 
     second, district = f"/rounds/{voting.round.code}", as_("district")
     assert "须先经区里同意" in as_("council01").submit(second, "/void", reason="名册漏了一栋楼。").text
-    assert answers.voids_due(voting.round.place_id, voting.clock.now()) == []
+    assert hooks.voids_due(voting.round.place_id, voting.clock.now()) == []
     page, stale = district.get(district.get("/desk").link(second)), district.get(second)
     assert "区里已经同意" in district.send(page, "/consent").text
     with pytest.raises(Stuck, match="区里已经同意"):
         district.send(stale, "/consent")
     assert times("round.consent_void") == 1
-    assert len(answers.voids_due(voting.round.place_id, voting.clock.now())) == 1
+    assert len(hooks.voids_due(voting.round.place_id, voting.clock.now())) == 1
 
 
 def test_a_motion_to_void_waits_no_more_once_the_result_is_adopted(voting: Story, as_) -> None:
@@ -142,7 +142,7 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
 def test_the_district_consents_to_the_motion_that_it_read(voting: Story, as_) -> None:
     def decided(outcome: str) -> None:
         with act() as now:
-            answers.void_decided(voting.round.id, outcome, voting.actor("moderator"), now)
+            hooks.void_decided(voting.round.id, outcome, voting.actor("moderator"), now)
 
     as_("council01").submit(ROUND, "/void", ground="channel", reason="网站整个下午打不开。")
     decided("carry")

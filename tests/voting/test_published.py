@@ -26,7 +26,7 @@ from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.code import ROOT
 from support.voting import Story
 

@@ -18,7 +18,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, receipts
 from micro_projects.voting.rounds.receipts import Receipt
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 

@@ -15,13 +15,13 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.reconciliation import actions as reconcile_actions
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.voting import Story
 
@@ -120,7 +120,7 @@ def test_a_difference_waits_for_its_explanation_and_changes_nothing(voting: Stor
     assert disclosed(voting, "round.proven")[0]["could_change"] is False
     assert doctor(voting) == []
 
-    due = answers.results_due(round_.place_id, voting.clock.now())[0]
+    due = hooks.results_due(round_.place_id, voting.clock.now())[0]
     assert "少1张、多0张" in due.text.chinese()
     voting.adopt()
     assert voting.round.state == "adopted"
@@ -147,7 +147,7 @@ def test_what_could_change_a_winner_is_never_adopted(voting: Story) -> None:
     assert proof is not None
     assert (proof.could, proof.exact) == (True, True)
     assert json.loads(proof.witness)["supposed"] == [{"choices": [voting.codes[2]], "points": []}]
-    assert answers.results_due(round_.place_id, voting.clock.now()) == []
+    assert hooks.results_due(round_.place_id, voting.clock.now()) == []
     with pytest.raises(Refused) as no:
         voting.adopt()
     assert no.value.refusal.code == "difference_could_change"
@@ -160,16 +160,16 @@ def test_what_could_change_a_winner_is_never_adopted(voting: Story) -> None:
     request = queries.open_void_request(voting.round.id)
     assert request is not None
     assert (request.ground, request.by_id) == ("difference", None)
-    due = answers.voids_due(voting.round.place_id, voting.clock.now())
+    due = hooks.voids_due(voting.round.place_id, voting.clock.now())
     assert [d.code for d in due] == [voting.round.code]
     with act() as now:  # the council says no: it is moved again, for nothing else is left
-        answers.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
+        hooks.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     voting.to(voting.clock.now())
     again = queries.open_void_request(voting.round.id)
     assert again is not None
     assert again.id != request.id
     with act() as now:
-        answers.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
+        hooks.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     assert voting.round.state == "void"
     voting.pass_days(1)
     assert voting.round.number == 2
@@ -203,7 +203,7 @@ def test_nobody_explains_in_time(voting: Story) -> None:
     assert (voting.round.state, voting.round.opened_at) == ("entering", None)
     assert disclosed(voting, "round.overdue") == late  # said once
     with act() as now:
-        answers.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
+        hooks.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     voting.pass_days(1)
     first = queries.round_or_404("FT-LH-2026-R1")
     assert (first.state, first.opened_at) == ("void", None)
@@ -287,12 +287,12 @@ def test_a_sheet_found_too_late_opens_nothing(voting: Story, sees) -> None:
     overdue_for_a_sheet(voting)
     papers.take_back(voting, 2, 2)
     with act() as now:
-        answers.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
+        hooks.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     voting.pass_days(2)
     round_, now = voting.round, voting.clock.now()
     assert (round_.state, round_.opened_at) == ("entering", None)
     assert "选票不开启，这一轮只能作废" in sees("resident01", f"/rounds/{round_.code}")
-    assert len(answers.voids_due(round_.place_id, now)) == 1
+    assert len(hooks.voids_due(round_.place_id, now)) == 1
 
 
 def test_nor_is_a_round_adopted_that_an_earlier_release_opened_then(voting: Story) -> None:
@@ -300,11 +300,11 @@ def test_nor_is_a_round_adopted_that_an_earlier_release_opened_then(voting: Stor
     papers.take_back(voting, 2, 2)
     with act() as now:
         reconcile_queries.in_force(voting.round.id)[0].superseded_at = now
-        answers.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
+        hooks.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     voting.pass_days(1)
     round_, now = voting.round, voting.clock.now()
     assert round_.state == "counted"
-    assert (answers.results_due(round_.place_id, now), len(answers.voids_due(round_.place_id, now))) == (
+    assert (hooks.results_due(round_.place_id, now), len(hooks.voids_due(round_.place_id, now))) == (
         [],
         1,
     )

@@ -23,7 +23,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = pytest.mark.integration

@@ -14,22 +14,22 @@ from sqlalchemy import select
 
 from config import Settings
 from makers import outages
-from micro_projects import keeping
 from micro_projects.app import create_app
-from micro_projects.clockwork import tick
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.ops import backup
+from micro_projects.server.scheduler import tick
 from micro_projects.voting import checks
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot, keepers
 from support.databases import Databases
 from support.voting import Story
@@ -47,7 +47,7 @@ def back_up(settings: Settings, databases: Databases, database_kind: str, tmp_pa
     def make(story: Story) -> Callable[[], AbstractContextManager[Story]]:
         ballot.stamp(settings.database_url)
         outages.look(served=True)
-        keeping.back_up(story.app, tmp_path / "copy")
+        backup.back_up(story.app, tmp_path / "copy")
 
         @contextmanager
         def restored() -> Iterator[Story]:
@@ -55,7 +55,7 @@ def back_up(settings: Settings, databases: Databases, database_kind: str, tmp_pa
             app = create_app(replace(settings, database_url=databases.bare(database_kind)), story.clock)
             with app.app_context():
                 try:
-                    keeping.restore(app, tmp_path / "copy")
+                    backup.restore(app, tmp_path / "copy")
                     outages.look(served=True)
                     again = replace(story, app=app)
                     again.to(again.clock.now())
@@ -257,10 +257,10 @@ def test_a_key_that_keepers_gave_back_and_is_gone_again_is_lost(story):
 def test_a_start_on_an_older_copy_does_not_replace_the_key_of_a_round(story, settings, tmp_path) -> None:
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
-    keeping.back_up(story.app, tmp_path / "copy")
+    backup.back_up(story.app, tmp_path / "copy")
     story.freeze()
     sign_due(story.app)
-    older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / keeping.SQLITE}")
+    older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / backup.SQLITE}")
     app = create_app(older, story.clock)
     tick(app)
     with app.app_context():

@@ -16,7 +16,7 @@ from micro_projects.voting.opening import explaining
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import voids
 from support.client import Client
 from support.statements import counted

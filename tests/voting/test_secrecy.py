@@ -17,18 +17,18 @@ from sqlalchemy import event, insert, inspect, select, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from micro_projects import keeping
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.ops import backup
 from micro_projects.voting import checks
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.keepers import frozen as frozen_with_keepers
 from support.keepers import opened
 from support.voting import Story
@@ -180,7 +180,7 @@ def test_no_file_says_a_choice_while_people_vote(
         journal.write(CLOCK_ACTOR, "made.up", None, now)
     voting.cast_many([[voting.codes[n % 3]] for n in range(20)])
     voting.cast("resident01", *voting.codes)  # replaced, and the old one is overwritten
-    keeping.back_up(voting.app, tmp_path / "backup")
+    backup.back_up(voting.app, tmp_path / "backup")
     kept = on_disk(home, tmp_path / "backup")
     stored = database(voting)
     for file in (stored, stored.with_name(stored.name + "-wal")):
@@ -199,9 +199,9 @@ def test_no_file_says_a_choice_while_people_vote(
 def test_the_honest_limit_database_and_key_together_open_every_ballot(voting: Story, tmp_path: Path) -> None:
     """Without keepers whoever copies both while people vote knows who voted what: docs/ballot-secrecy.md says so."""
     voting.cast("resident01", voting.codes[2])
-    keeping.back_up(voting.app, tmp_path)
+    backup.back_up(voting.app, tmp_path)
     key = PrivateKey(key_file(voting).read_bytes())
-    with sqlite3.connect(tmp_path / keeping.SQLITE) as copy:
+    with sqlite3.connect(tmp_path / backup.SQLITE) as copy:
         ((entry, sealed),) = copy.execute("SELECT entry_id, sealed FROM sealed_ballot").fetchall()
     assert entry == voting.actor("resident01").roll_entry(voting.round.place_id)
     content = record_content.opened(sealing.unseal(key, sealed), voting.round.frozen_hash)
@@ -222,7 +222,7 @@ def test_without_keepers_no_page_promises_that_nobody_can_open_a_ballot(voting: 
 def test_with_keepers_database_and_key_folder_together_open_nothing(story: Story, tmp_path: Path) -> None:
     shares = opened(frozen_with_keepers(story))
     story.cast("resident01", story.codes[2])
-    keeping.back_up(story.app, tmp_path / "backup")
+    backup.back_up(story.app, tmp_path / "backup")
     shutil.copytree(story.app.extensions["settings"].keys, tmp_path / "keys")
     assert not [file for file in (tmp_path / "keys" / "rounds").rglob("*") if file.is_file()]
     kept = b"".join(on_disk(tmp_path).values())

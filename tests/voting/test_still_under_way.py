@@ -13,11 +13,11 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import voids
 from support.voting import CONDITIONS, Story
 

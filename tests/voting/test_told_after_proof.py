@@ -8,14 +8,14 @@ from voting.test_reconcile import explain, voted
 
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
-from micro_projects.voting.rounds import letters
+from micro_projects.voting.rounds import notifications
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
 
 
 def outcomes_told() -> list[str]:
-    query = select(Letter.msgid).where(Letter.msgid.in_((letters.SELECTED, letters.NOT_FUNDED)))
+    query = select(Letter.msgid).where(Letter.msgid.in_((notifications.SELECTED, notifications.NOT_FUNDED)))
     return list(db.session.scalars(query))
 
 
@@ -41,4 +41,4 @@ def test_once_where_it_is_proven_harmless(voting: Story) -> None:
     explain(voting, paper="票箱里少了一张，没有找到。")
     voting.to(voting.clock.now())
     told = outcomes_told()
-    assert (len(told), set(told)) == (3, {letters.SELECTED, letters.NOT_FUNDED})
+    assert (len(told), set(told)) == (3, {notifications.SELECTED, notifications.NOT_FUNDED})

@@ -16,11 +16,11 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import casting, queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support import papers
 from support.voting import Story
 
@@ -46,10 +46,10 @@ def said_on(client, words, paths=FRONT):
 
 
 def resolve(story: Story, *choices: str) -> None:
-    due = answers.proposals_due(story.round.place_id, story.clock.now())
+    due = hooks.proposals_due(story.round.place_id, story.clock.now())
     with act() as now:
         for item, choice in zip(due, choices, strict=True):
-            answers.proposal_decided(item.subject.id, choice, story.actor("moderator"), now)
+            hooks.proposal_decided(item.subject.id, choice, story.actor("moderator"), now)
     story.to(story.clock.now())
 
 

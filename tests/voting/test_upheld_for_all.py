@@ -15,8 +15,8 @@ from micro_projects.disclosure.objections import deciding
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.statements import counted
 from support.voting import Story
 

@@ -17,8 +17,8 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import short_day
+from micro_projects.web.formatting import short_day
+from micro_projects.web.transactions import act
 from support import papers, voids
 from support.voting import CONDITIONS, Story
 

@@ -13,7 +13,7 @@ from micro_projects.voting.ballots import list as ballot_list
 from micro_projects.voting.ballots.list import Sought
 from micro_projects.voting.ballots.queries import BallotLine
 from micro_projects.voting.rounds import queries, receipts
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
 from support.client import Client
 from support.statements import counted
 from support.voting import Story

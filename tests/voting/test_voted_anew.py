@@ -10,10 +10,10 @@ from makers.proposals import Story
 from micro_projects.deliberation.discussion.council_actions import post_d2
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.plain_sql import refused
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -14,7 +14,7 @@ from micro_projects.voting.codes.queries import TO_PRINT, _recipients
 from micro_projects.voting.codes.rules import MOST_LETTERS
 from micro_projects.voting.paper import numbers, run_actions
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers, voids
 from support.voting import Story
 

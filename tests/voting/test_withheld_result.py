@@ -15,7 +15,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.voting import commands
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 from support.voting import Story
 

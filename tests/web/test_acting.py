@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from micro_projects import sqlite
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import Person
+from micro_projects.db import sqlite
 from micro_projects.extensions import db, once_written
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.database_specific
 

@@ -12,7 +12,7 @@ from micro_projects.app import create_app
 from micro_projects.community.people.activation import printing
 from micro_projects.disclosure.sheets.printing import Proof
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.domain import exchanged, host_of, readable
+from micro_projects.kernel.hostnames import exchanged, host_of, readable
 
 CHINESE = "https://微实事.莲花.中国"
 REAL = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_SECRET_KEY": "k" * 32}

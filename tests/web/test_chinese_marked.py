@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.web.chinese import marked
+from micro_projects.web.i18n.lang_attributes import marked
 
 
 @pytest.mark.parametrize(

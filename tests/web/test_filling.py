@@ -6,9 +6,9 @@ import pytest
 from flask import Flask
 from sqlalchemy import inspect
 
-from micro_projects import migrating
 from micro_projects.demo import filling
 from micro_projects.extensions import db
+from micro_projects.ops import migrations
 
 pytestmark = [
     pytest.mark.founded,
@@ -24,6 +24,6 @@ def test_what_was_broken_off_is_forgotten_and_can_be_begun_anew(app: Flask, foun
         db.session.remove()
         filling.forget(db.engine)
         assert not inspect(db.engine).get_table_names()
-        migrating.upgrade(db.engine)
+        migrations.upgrade(db.engine)
         assert not filling.is_filled()
         db.session.remove()

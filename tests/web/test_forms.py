@@ -17,10 +17,10 @@ from micro_projects.disclosure.forms import Enter, EnterNumber
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.forms import Filter
 from micro_projects.voting.keepers.forms import ReturnForm
-from micro_projects.web.acting import act
-from micro_projects.web.answering import handle_form
+from micro_projects.web.errors import NOT_FOUND, line
+from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form, MoneyField, required
-from micro_projects.web.refusals import NOT_FOUND, line
+from micro_projects.web.transactions import act
 from support.code import ROOT, files
 
 if TYPE_CHECKING:

@@ -11,12 +11,12 @@ from sqlalchemy.exc import OperationalError
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.people.forms import SignIn
+from micro_projects.db.postgresql import Unanswered
 from micro_projects.founding.forms import Holidays
-from micro_projects.postgresql import Unanswered
 from micro_projects.voting.keepers.forms import ReturnForm
-from micro_projects.web.acting import ACTED
 from micro_projects.web.forms import Form, pasted_rows
 from micro_projects.web.preview import SEEN
+from micro_projects.web.transactions import ACTED
 from support.client import Client
 from support.founded import PASSWORD
 

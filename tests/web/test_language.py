@@ -4,7 +4,7 @@ import pytest
 from flask import render_template_string
 from flask_babel import gettext
 
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.messages import fill
 
 pytestmark = pytest.mark.founded
 

@@ -1,7 +1,7 @@
 """Wide digits are digits; a power or a footnote behind a number is none."""
 
+from micro_projects.web.converters import as_typed
 from micro_projects.web.forms import narrow
-from micro_projects.web.numbers import as_typed
 
 
 def test_a_typed_number_keeps_its_meaning() -> None:

@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.messages import fill
 
 
 @pytest.mark.parametrize("zone", ["UTC0", "EAST-12", "WEST+8"])

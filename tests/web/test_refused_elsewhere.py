@@ -10,7 +10,7 @@ from micro_projects.community.people.actions import hold
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import OTHER
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = pytest.mark.founded

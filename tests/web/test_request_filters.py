@@ -5,14 +5,14 @@ import re
 import pytest
 from flask import Flask, request
 
-from micro_projects.web import receiving
+from micro_projects.web import request_filters
 from support.code import ROOT
 
 
 @pytest.fixture
 def echo():
     app = Flask("echo")
-    receiving.init(app)
+    request_filters.init(app)
 
     @app.route("/<name>", methods=["GET", "POST"])
     def values(name):
@@ -21,7 +21,7 @@ def echo():
         }
 
     @app.post("/raw")
-    @receiving.skip_form_parsing
+    @request_filters.skip_form_parsing
     def raw():
         return request.stream.read()
 

@@ -14,8 +14,8 @@ from makers.proposals import Story
 from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web import seats
-from micro_projects.web.seats import SEATS, Seated, seat
+from micro_projects.web import concurrency_limit
+from micro_projects.web.concurrency_limit import SEATS, Seated, seat
 from support.work import called
 
 pytestmark = pytest.mark.database_specific
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.database_specific
 
 @pytest.fixture(autouse=True)
 def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(seats, "PATIENCE", 0)
+    monkeypatch.setattr(concurrency_limit, "PATIENCE", 0)
 
 
 @pytest.fixture
@@ -95,7 +95,7 @@ def test_who_finds_none_is_told_when_to_come_back(inside: Flask, all_taken: list
     sign_due(inside)
     client = inside.test_client()
     busy = client.get("/disclosures/QH/0.pdf")
-    assert (busy.status_code, busy.headers["Retry-After"]) == (503, str(seats.AGAIN_SECONDS))
+    assert (busy.status_code, busy.headers["Retry-After"]) == (503, str(concurrency_limit.AGAIN_SECONDS))
     assert "暂时排不上" in busy.get_data(as_text=True)
     assert client.get("/disclosures/QH/0").status_code == 200  # pages need none
     all_taken.pop().close()

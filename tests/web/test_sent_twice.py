@@ -16,9 +16,9 @@ from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, Refused
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.idempotency import FORGOTTEN, KEPT, PAGE, SAME, SentBefore
 from micro_projects.web.models import SentForm
-from micro_projects.web.once import FORGOTTEN, KEPT, PAGE, SAME, SentBefore
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import Any
 import pypdfium2
 import pytest
 
-from micro_projects.web.typesetting import drawn_code, typeset
+from micro_projects.web.pdf.render import drawn_code, typeset
 
 AT = datetime.fromisoformat("2026-03-02T09:00+08:00")
 NAME, DOOR, PLACE = "阿卜杜热合曼阿卜" * 5, "莲花北村二期三栋二单" * 3, "莲花北村社区居民" * 5

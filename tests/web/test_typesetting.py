@@ -17,13 +17,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from micro_projects.web import paper, press
-from micro_projects.web.typesetting import on_one_side, pages, printable, typeset, unprintable
+from micro_projects.web.pdf import compiler, documents
+from micro_projects.web.pdf.render import on_one_side, pages, printable, typeset, unprintable
 
 AT = datetime.fromisoformat("2026-03-02T09:00+08:00")
 
 
-def document(*pieces: paper.Data, **more: Any) -> dict[str, Any]:
+def document(*pieces: documents.Data, **more: Any) -> dict[str, Any]:
     frame = {"title": "会议纪要", "office": "莲花社区 · 民生微实事", "mark": "FT-LH-2026-S01"}
     return {**frame, "paper": "a4", "pieces": list(pieces), **more}
 
@@ -39,14 +39,14 @@ def squeezed(text: str) -> str:
 
 
 ORDINARY = document(
-    paper.lead("会议定于2026年3月5日召开。"),
-    paper.facts([("时间", "19:00"), ("地点", "二楼议事厅"), ("备注", "")]),
-    paper.table(
+    documents.lead("会议定于2026年3月5日召开。"),
+    documents.facts([("时间", "19:00"), ("地点", "二楼议事厅"), ("备注", "")]),
+    documents.table(
         "议题", [("序号", "text"), ("内容", "text"), ("金额", "money")], [[1, "楼道灯", "¥12,000.00"]]
     ),
-    paper.numbered(["第一段。", "第二段。"], [[], ["更正：十五人。"]]),
-    paper.blanks("其他", 2),
-    paper.signatures(["召集人", "日期"]),
+    documents.numbered(["第一段。", "第二段。"], [[], ["更正：十五人。"]]),
+    documents.blanks("其他", 2),
+    documents.signatures(["召集人", "日期"]),
 )
 
 
@@ -54,7 +54,7 @@ def test_the_same_bytes_twice_and_in_another_process() -> None:
     made = typeset("document", ORDINARY, dated=AT)
     assert typeset("document", ORDINARY, dated=AT) == made
     code = (
-        "import sys, json, hashlib, datetime; from micro_projects.web.typesetting import typeset; "
+        "import sys, json, hashlib, datetime; from micro_projects.web.pdf.render import typeset; "
         "data = json.load(sys.stdin); "
         f"at = datetime.datetime.fromisoformat({AT.isoformat()!r}); "
         "print(hashlib.sha256(typeset('document', data, dated=at)).hexdigest())"
@@ -95,12 +95,12 @@ HOSTILE = (
 @pytest.mark.parametrize("text", HOSTILE)
 def test_what_a_person_typed_is_only_text(text: str) -> None:
     everywhere = document(
-        paper.lead(text),
-        paper.heading(text),
-        paper.facts([(text, text)]),
-        paper.table(text, [(text, "text"), ("金额", "money")], [[text, text]]),
-        paper.numbered([text], [[text]]),
-        paper.signatures([text]),
+        documents.lead(text),
+        documents.heading(text),
+        documents.facts([(text, text)]),
+        documents.table(text, [(text, "text"), ("金额", "money")], [[text, text]]),
+        documents.numbered([text], [[text]]),
+        documents.signatures([text]),
         title=text,
         mark=text,
         office=text,
@@ -112,7 +112,7 @@ def test_what_a_person_typed_is_only_text(text: str) -> None:
 
 def test_nothing_of_the_machine_is_read() -> None:
     """The template cannot leave its folder, whatever the data says."""
-    shown = read(typeset("document", document(paper.prose('#read("../../config.py")')), dated=AT))
+    shown = read(typeset("document", document(documents.prose('#read("../../config.py")')), dated=AT))
     assert "SECRET_KEY" not in shown
     assert "#read" in shown
 
@@ -144,19 +144,19 @@ def test_nothing_of_the_machine_is_read() -> None:
 def test_characters_without_a_shape_are_left_out_and_unknown_ones_marked(typed: str, on_paper: str) -> None:
     assert printable(typed) == on_paper
     assert bool(unprintable(typed)) == ("〓" in on_paper and typed != "〓")
-    assert squeezed(on_paper) in read(typeset("document", document(paper.lead(typed)), dated=AT))
+    assert squeezed(on_paper) in read(typeset("document", document(documents.lead(typed)), dated=AT))
 
 
 def test_a_sheet_says_which_characters_it_lacks() -> None:
-    shown = read(typeset("document", document(paper.lead("王𠮷和𠮷田")), dated=AT))
+    shown = read(typeset("document", document(documents.lead("王𠮷和𠮷田")), dated=AT))
     assert "字库没有（U+20BB7）" in shown
-    assert "字库没有" not in read(typeset("document", document(paper.lead("王小明")), dated=AT))
+    assert "字库没有" not in read(typeset("document", document(documents.lead("王小明")), dated=AT))
     assert unprintable({"a": ["𠮷", {"b": "𠮷👍"}], "n": 3}) == sorted("𠮷👍")
 
 
 def test_a_very_long_word_stays_on_the_page() -> None:
     word = "a1b2" * 100
-    pdf = typeset("document", document(paper.lead(word), paper.facts([("校验值", word)])), dated=AT)
+    pdf = typeset("document", document(documents.lead(word), documents.facts([("校验值", word)])), dated=AT)
     assert read(pdf).count(word) == 2
     reader = pypdf.PdfReader(BytesIO(pdf))
     rights: list[float] = []
@@ -183,7 +183,7 @@ def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() ->
     columns = [
         (label, "text") for label in ("名称", "承接单位", "金额", "工期（天）", "包含什么", "回执", "盐")
     ]
-    pdf = typeset("document", document(paper.table("报价", columns, [row])), dated=AT)
+    pdf = typeset("document", document(documents.table("报价", columns, [row])), dated=AT)
     page = pypdfium2.PdfDocument(pdf)[0]
     letters = page.get_textpage()
     boxes = [letters.get_charbox(n) for n in range(letters.count_chars())]
@@ -197,8 +197,10 @@ def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() ->
 def test_a_table_with_too_many_columns_for_the_page_says_each_value_with_its_label() -> None:
     said = {"表决的事情": "同意提案《三号楼前坡道加装扶手和防滑条》交付居民表决。"}
     said |= {f"第{n}种表决人数": str(n) for n in range(1, 10)}
-    table = paper.table("表决结果", [(label, "text") for label in said], [list(said.values())] * 7)
-    table_of_few = paper.table("", [(label, "text") for label in list(said)[:3]], [list(said.values())[:3]])
+    table = documents.table("表决结果", [(label, "text") for label in said], [list(said.values())] * 7)
+    table_of_few = documents.table(
+        "", [(label, "text") for label in list(said)[:3]], [list(said.values())[:3]]
+    )
     pdf = typeset("document", document(table), dated=AT)
     assert pages(pdf) == 1
     assert read(pdf).count("".join(f"{label}：{value}" for label, value in said.items())) == 7
@@ -207,7 +209,9 @@ def test_a_table_with_too_many_columns_for_the_page_says_each_value_with_its_lab
 
 def test_a_long_name_leaves_room_to_sign() -> None:
     label = "抽签成员 " + "阿卜杜热合曼·" * 2
-    page = pypdfium2.PdfDocument(typeset("document", document(paper.signatures([label] * 2)), dated=AT))[0]
+    page = pypdfium2.PdfDocument(typeset("document", document(documents.signatures([label] * 2)), dated=AT))[
+        0
+    ]
     letters = page.get_textpage()
     names = [n for n in range(letters.count_chars()) if letters.get_text_range(n, 1) in "阿卜杜热合曼"]
     assert max(letters.get_charbox(n)[2] for n in names) < (210 - 19 - 30) * 72 / 25.4
@@ -217,12 +221,12 @@ def test_a_long_name_leaves_room_to_sign() -> None:
 @given(st.lists(st.text(max_size=60), min_size=1, max_size=4))
 def test_any_text_at_all_can_be_printed(texts: list[str]) -> None:
     pieces = [
-        paper.lead(texts[0]),
-        paper.heading(texts[0]),
-        paper.numbered(texts),
-        paper.facts([(t, t) for t in texts]),
-        paper.table(texts[0], [(texts[-1], "text")], [[t] for t in texts]),
-        paper.signatures(texts),
+        documents.lead(texts[0]),
+        documents.heading(texts[0]),
+        documents.numbered(texts),
+        documents.facts([(t, t) for t in texts]),
+        documents.table(texts[0], [(texts[-1], "text")], [[t] for t in texts]),
+        documents.signatures(texts),
     ]
     made = typeset("document", document(*pieces, title=texts[-1]), dated=AT)
     assert made.startswith(b"%PDF-1.7")
@@ -256,7 +260,7 @@ def test_fonts_are_inside_as_subsets_and_the_file_keeps_its_promises() -> None:
 def test_a_little_too_much_is_set_smaller_and_far_too_much_is_not() -> None:
     def rows(n: int) -> dict[str, Any]:
         return document(
-            paper.table("", [("序号", "number"), ("内容", "text")], [[k, "楼道灯坏了"] for k in range(n)])
+            documents.table("", [("序号", "number"), ("内容", "text")], [[k, "楼道灯坏了"] for k in range(n)])
         )
 
     sizes = {n: pages(typeset("document", rows(n), dated=AT)) for n in (20, 90)}
@@ -270,7 +274,7 @@ def test_a_little_too_much_is_set_smaller_and_far_too_much_is_not() -> None:
 
 def test_a_process_of_its_own_gives_the_same_bytes_and_says_when_it_fails(monkeypatch) -> None:
     here = typeset("document", ORDINARY, dated=AT)
-    monkeypatch.setattr(press, "own_process", True)
+    monkeypatch.setattr(compiler, "own_process", True)
     assert typeset("document", ORDINARY, dated=AT) == here
     with pytest.raises(RuntimeError, match="typesetting ended with 1"):
         typeset("document", {}, dated=AT)
@@ -283,10 +287,10 @@ def test_a_process_of_its_own_gives_the_same_bytes_and_says_when_it_fails(monkey
 def test_no_run_of_signs_and_no_label_leaves_the_page(long: str, size: str) -> None:
     columns = [("说明", "text"), ("内容", "text")]
     pieces = (
-        paper.lead(long),
-        paper.facts([(long, "三号楼前坡道"), ("编号", "FT-LH-2026-001")]),
-        paper.facts([("说明", long)]),
-        paper.table("", columns, [["三号楼前坡道加装扶手和防滑条。" * 9, long]]),
+        documents.lead(long),
+        documents.facts([(long, "三号楼前坡道"), ("编号", "FT-LH-2026-001")]),
+        documents.facts([("说明", long)]),
+        documents.table("", columns, [["三号楼前坡道加装扶手和防滑条。" * 9, long]]),
     )
     for page in pypdfium2.PdfDocument(typeset("document", document(*pieces, paper=size), dated=AT)):
         letters = page.get_textpage()

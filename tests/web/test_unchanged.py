@@ -27,8 +27,8 @@ from micro_projects.neighbourhood.exchange.models import Need
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.versions import actions as version_actions
 from micro_projects.supervision.oversight.findings import actions as finding_actions
-from micro_projects.web.acting import act
-from micro_projects.web.unchanged import CHANGED, SHOWN
+from micro_projects.web.optimistic_lock import CHANGED, SHOWN
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 TOLD = "和您看到的不一样了"

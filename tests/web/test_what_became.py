@@ -13,10 +13,10 @@ from makers.pictures import picture
 from makers.visits import Visits
 from micro_projects.community.files import storage
 from micro_projects.community.files.preparing import prepare_photo, taken
+from micro_projects.db.postgresql import Unanswered
 from micro_projects.kernel import base32
-from micro_projects.neighbourhood import visiting
-from micro_projects.postgresql import Unanswered
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests import visiting
+from micro_projects.web.transactions import act
 
 LOST = OperationalError("COMMIT", {}, Unanswered())
 

@@ -33,7 +33,7 @@ WITHOUT = {
     "community/places/map_actions.py put_map": "by whoever operates the machine",
 }
 """What is called from outside and does not ask, and why it need not."""
-ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py", "starting.py")
+ENTRANCES = ("*views.py", "*jobs.py", "*commands.py", "command.py", "ops/startup.py")
 
 
 def actions() -> dict[str, ast.FunctionDef]:
@@ -107,9 +107,9 @@ def test_every_act_asks_who_may() -> None:
 
 def test_the_acts_asked_for_are_in_a_table() -> None:
     """What `permit` and `may` name as text is in some package's access.ACTS."""
-    from micro_projects import packages
+    from micro_projects import registry
 
-    table = {act for module in packages.modules("access") for act in getattr(module, "ACTS", {})}
+    table = {act for module in registry.modules("access") for act in getattr(module, "ACTS", {})}
     unknown = []
     for path in sorted(PACKAGE.rglob("*.py")):
         for node in nodes(path.relative_to(ROOT)):

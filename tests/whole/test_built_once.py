@@ -11,10 +11,10 @@ from types import FunctionType
 import pytest
 from sqlalchemy import literal, select
 
+from micro_projects.db.query_cache import another, built_once, in_or_below, starts_with
 from micro_projects.extensions import UtcDateTime, db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once, in_or_below, starts_with
 
 pytestmark = pytest.mark.database_specific
 

@@ -25,8 +25,8 @@ from micro_projects.neighbourhood.mediation.models import (
     MediationLine,
     MediationPart,
 )
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.routes import addresses
 

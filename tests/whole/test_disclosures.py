@@ -16,9 +16,9 @@ from micro_projects.disclosure.facts.words import LABELS
 from micro_projects.execution.project import disclosing as project_steps
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.kernel.disclosure import Codes, DisclosureKind, Kinds
-from micro_projects.packages import modules
 from micro_projects.proposals.proposal import moving as proposal_steps
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
+from micro_projects.registry import modules
 from scripts import disclosures
 from support.code import files, nodes
 from support.disclosed import FORMS, SCHEMAS, faults

@@ -5,11 +5,11 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from micro_projects import doctor
 from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.extensions import db
+from micro_projects.ops import doctor
 from support.code import ROOT
 from support.databases import Databases
 

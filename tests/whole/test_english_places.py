@@ -10,7 +10,7 @@ from sqlalchemy import update
 
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.routes import addresses
 

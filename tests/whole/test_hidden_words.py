@@ -12,14 +12,14 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import ROLES
 from micro_projects.deliberation.conduct import queries, review_actions, review_queries
-from micro_projects.deliberation.conduct.letters import QUOTED
 from micro_projects.deliberation.conduct.models import Contribution
+from micro_projects.deliberation.conduct.notifications import QUOTED
 from micro_projects.deliberation.conduct.rules import KINDS
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.people import People
 from support.routes import addresses

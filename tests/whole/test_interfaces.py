@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import click
 
 from config import Settings, from_environment
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from support.code import ROOT
 
 PAGE = (ROOT / "docs" / "interfaces.md").read_text()

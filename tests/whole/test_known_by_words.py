@@ -6,7 +6,7 @@ from flask import Flask
 from micro_projects.community.letters.rules import DISCLOSED
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
 from micro_projects.cycles import pack_table
-from micro_projects.cycles.answers import OPENING_MOTION
+from micro_projects.cycles.hooks import OPENING_MOTION
 from micro_projects.deliberation.council.motions.actions import is_among
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED
 from micro_projects.deliberation.council.sessions.models import AgendaItem
@@ -20,8 +20,8 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.disclosure_actions import D1_TEXT, SUPPLEMENT, SUPPLEMENT_OF_SEVERAL
 from micro_projects.voting.results.actions import RESULT, RESULT_COUNCIL, RESULT_WITH_OFFICE
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
-from micro_projects.web.language import in_english
-from micro_projects.web.sentence import AgendaDue, say
+from micro_projects.web.i18n.locale import in_english
+from micro_projects.web.i18n.messages import AgendaDue, say
 
 
 @pytest.mark.parametrize(

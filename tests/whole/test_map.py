@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from support.code import ROOT
 
 CODE = ROOT / "micro_projects"

@@ -7,11 +7,11 @@ import sys
 import weakref
 from pathlib import Path
 
-from micro_projects import commands
+from micro_projects.cli import main
 from micro_projects.disclosure.checking import printed
 from micro_projects.disclosure.checking.words import WORDS
 from micro_projects.extensions import db
-from micro_projects.web.language import in_english
+from micro_projects.web.i18n.locale import in_english
 from support.code import ROOT
 
 LARGE = ("numpy", "openpyxl", "pypinyin", "rjieba")
@@ -51,7 +51,7 @@ def test_a_program_that_runs_command_after_command_keeps_nothing_of_them(environ
         monkeypatch.setenv(name, value)
     made = []
     for _ in range(4):  # the first may have modules to load
-        with commands.application() as app:
+        with main.application() as app:
             made.append(weakref.ref(app))
             db.engine.dispose()
     gc.collect()

@@ -16,7 +16,7 @@ from support.code import files, parsed
 OURS = ("micro_projects", "config", "wsgi")
 STAY = {
     # these look at what every test does, and then call the real one
-    "support/asleep.py": {"clockwork.awake", "clockwork.due_of"},
+    "support/asleep.py": {"scheduler.awake", "scheduler.due_of"},
     "support/belonging.py": {"journal._row"},
     "support/disclosed.py": {"disclosing._write"},
     "support/pressed.py": {"journal._row"},
@@ -101,7 +101,7 @@ def test_nobody_sleeps() -> None:
     ("line", "found"),
     [
         ("monkeypatch.setattr(clockwork, 'tick', None)", True),
-        ("patch.setattr('micro_projects.clockwork.tick', other)", True),
+        ("patch.setattr('micro_projects.server.scheduler.tick', other)", True),
         ("patch.setitem(answers, ('site', 'proposal'), other)", True),
         ("setattr(clockwork, 'tick', other)", True),
         ("clockwork.tick = other", True),

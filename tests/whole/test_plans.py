@@ -37,9 +37,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.neighbourhood import forgetting
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.neighbourhood.mediation import jobs as confidential
+from micro_projects.neighbourhood.service_requests import forgetting
 from micro_projects.proposals.proposal import page_queries as proposals
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.verification.evidence import queries as evidence
@@ -49,7 +49,7 @@ from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.results import noticed
 from micro_projects.voting.rounds import casting_queries, households
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.acting import now
+from micro_projects.web.transactions import now
 
 ALL_OF_IT = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"

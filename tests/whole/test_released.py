@@ -9,8 +9,8 @@ from pathlib import Path
 import click
 from flask import Flask
 
-from micro_projects.commands import attach
-from micro_projects.kernel.calls import calls
+from micro_projects.cli.main import attach
+from micro_projects.kernel.hooks import calls
 
 HERE = Path(__file__).parent
 REFUSALS = """
@@ -24,7 +24,6 @@ for line in open(sys.argv[1]):
         if was != f"{refusal.code},{refusal.status}":
             print(module, name, was, "is now", refusal.code, refusal.status)
 """
-"""In a process of its own: an older import path changes the module that it leads to."""
 
 
 def released(what: str) -> dict[str, list[str]]:

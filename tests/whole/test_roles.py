@@ -14,8 +14,8 @@ from micro_projects.community.people.actions import hold
 from micro_projects.community.people.rules import ROLES
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.access import GUARDED, TABLE
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.routes import addresses
 from support.statements import SIGNED_IN, VISITOR, counted

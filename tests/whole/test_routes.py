@@ -7,7 +7,7 @@ import re
 from flask import Flask
 
 from micro_projects.web.access import GUARDED, TABLE
-from micro_projects.web.refusals import PROBLEM
+from micro_projects.web.errors import PROBLEM
 from support.client import Client
 from support.statements import counted
 

@@ -10,8 +10,8 @@ from click.testing import CliRunner
 from flask import Flask
 
 from config import from_environment
-from micro_projects import serving
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
+from micro_projects.server import supervisor
 from support import ballot
 
 
@@ -59,7 +59,7 @@ def test_a_secret_that_was_left_empty_is_made_again(tmp_path):
     ],
 )
 def test_no_address_is_bound_twice(settings, listen, bound):
-    assert serving._addresses(replace(settings, listen=listen)) == bound
+    assert supervisor._addresses(replace(settings, listen=listen)) == bound
 
 
 def test_all_ipv6_addresses_hold_the_loopback_where_the_system_says_so(settings):
@@ -68,7 +68,7 @@ def test_all_ipv6_addresses_hold_the_loopback_where_the_system_says_so(settings)
             apart = one.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
     except OSError:
         pytest.skip("this machine has no IPv6")
-    assert serving._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * apart + ["[::]"]
+    assert supervisor._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * apart + ["[::]"]
 
 
 UNREADABLE = (

@@ -9,11 +9,11 @@ import pytest
 from flask import Flask
 from sqlalchemy import event, select
 
-from micro_projects import clockwork
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import now
+from micro_projects.server import scheduler
+from micro_projects.web.transactions import now
 from support.founded import PASSWORD
 from support.statements import VISITOR, counted
 
@@ -75,9 +75,9 @@ def test_sqlite_plans_the_questions_of_everyday_pages_once(app: Flask) -> None:
 def test_sqlite_plans_the_questions_of_the_clock_once(app: Flask) -> None:
     """Those of the kinds of work that sleep, too."""
     database, asked = listened_to(app)
-    clockwork.tick(app)
+    scheduler.tick(app)
     with app.app_context():
-        for job in clockwork.jobs():
+        for job in scheduler.jobs():
             list(job.due(now()))
     assert planned_again(database, asked) == []
 

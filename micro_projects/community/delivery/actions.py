@@ -17,8 +17,8 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.queries import as_read, pages
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
-from micro_projects.community.people.activation.letters import CODE, PHONE_CODE
 from micro_projects.community.people.activation.message_actions import Outgoing
+from micro_projects.community.people.activation.notifications import CODE, PHONE_CODE
 from micro_projects.community.people.activation.printing import ADDRESS
 from micro_projects.community.people.activation.queries import reached_by, without_password
 from micro_projects.community.people.activation.rules import ADDRESSES
@@ -27,12 +27,12 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 
 def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:

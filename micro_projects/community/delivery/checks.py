@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from micro_projects.community.delivery import queries
 from micro_projects.community.places import queries as places
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 
 def robots() -> Iterator[Finding]:

@@ -12,7 +12,7 @@ from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.journal.waiting import any_of
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 
 AT_ONCE = 500
 _OPEN = select(Announcement).where(text("NOT done"))  # in the words of its index, or SQLite passes that by

@@ -10,24 +10,24 @@ from typing import Any
 from flask import current_app
 from flask_babel import gettext as _
 
-from micro_projects import bulk
 from micro_projects.community.delivery import paper_queries, rules
 from micro_projects.community.delivery.models import Announcement, Dispatch
 from micro_projects.community.delivery.paper_queries import OnPaper
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
-from micro_projects.web import paper
 from micro_projects.web.access import permit
-from micro_projects.web.language import binding
-from micro_projects.web.seats import seat
-from micro_projects.web.sentence import fill
-from micro_projects.web.typesetting import drawn_code, typeset
+from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.messages import fill
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.render import drawn_code, typeset
 
 
 def next_doors(announcement: Announcement) -> list[OnPaper]:
@@ -55,7 +55,7 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
     base = current_app.extensions["settings"].base_url
     with binding():
         data = {
-            **paper.frame(_("社区通知"), place.name, ""),
+            **documents.frame(_("社区通知"), place.name, ""),
             "said": said(announcement, "zh"),
             "square": drawn_code(f"{base}{announcement.url}"),
             "square_alt": _("打开这件事的页面的二维码"),

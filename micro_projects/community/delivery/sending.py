@@ -27,9 +27,9 @@ from micro_projects.community.people.activation.rules import GROUP
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import fill
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import fill
+from micro_projects.web.transactions import act
 
 AT_ONCE = 100
 SIDE_BY_SIDE = 8

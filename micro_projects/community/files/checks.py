@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from micro_projects.community.files import queries, rules, storage
 from micro_projects.extensions import db, read_one_moment
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 
 def stored() -> Iterator[Finding]:

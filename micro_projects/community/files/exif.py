@@ -9,7 +9,7 @@ from typing import IO, Any, NamedTuple
 
 from micro_projects.community.files import decoding, rules
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 MICRO = 1_000_000
 

@@ -25,8 +25,8 @@ from micro_projects.community.files.preparing import (
 )
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import preview
+from micro_projects.web.errors import line
 from micro_projects.web.forms import StopValidation, at_most, public
-from micro_projects.web.refusals import line
 
 
 class UploadField(FileField):  # type: ignore[misc]

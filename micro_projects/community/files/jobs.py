@@ -16,8 +16,8 @@ from flask import current_app
 from micro_projects.community.files import queries, storage
 from micro_projects.community.journal import queries as journal
 from micro_projects.extensions import once_written
-from micro_projects.kernel.due import Due, Job
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.web.formatting import ZONE
 
 log = logging.getLogger(__name__)
 OLD = 24 * 3600

@@ -17,8 +17,8 @@ from zipfile import BadZipFile, ZipFile
 from micro_projects.community.files import decoding, exif, rules, storage
 from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
 from micro_projects.kernel.refusal import Refusal, Refused, require
-from micro_projects.web.acting import may_be_written
 from micro_projects.web.preview import Unseen
+from micro_projects.web.transactions import may_be_written
 
 
 @dataclass(frozen=True, slots=True)

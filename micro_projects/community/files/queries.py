@@ -14,12 +14,12 @@ from micro_projects.community.files.models import File
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import above
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found, require
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 _EXPECTED = File.alt != rules.DESTROYED_ALT
 """That a file was not destroyed, by a column which the back-up before an upgrade finds too."""

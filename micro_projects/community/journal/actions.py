@@ -11,16 +11,16 @@ from typing import Any, cast
 from sqlalchemy import Table, Update, bindparam, update
 from sqlalchemy.orm import attributes
 
-from micro_projects import bulk
 from micro_projects.community.journal.belonging import belongs
 from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
+from micro_projects.db import bulk
+from micro_projects.db.query_cache import insert_few
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE, Machine
 from micro_projects.kernel.refusal import require
+from micro_projects.kernel.state_machine import WRONG_STATE, Machine
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import insert_few
 
 FEW = 5
 """Rows of the journal that wait for the session's next flush; more are written at once."""

@@ -11,8 +11,8 @@ from sqlalchemy import select
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.extensions import MACHINES, Base, db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
-from micro_projects.kernel.machine import CLOCK, Machine
+from micro_projects.kernel.check_result import Finding
+from micro_projects.kernel.state_machine import CLOCK, Machine
 
 TRANSITIONS, CLOCKED, ONCE, STUCK = "1 transitions", "11 clock", "13 once", "14 stuck"
 UNNAMED = frozenset({"mediation"})

@@ -9,9 +9,9 @@ from functools import cache
 from sqlalchemy import Executable, Integer, column, func, select
 
 from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import built_once
 
 _NEWEST = select(func.max(JournalEntry.id))
 LATELY = timedelta(hours=2)

@@ -13,7 +13,7 @@ from typing import Any, Self
 from sqlalchemy import BindParameter, ColumnElement, Date, Exists, Select, bindparam, literal_column
 
 from micro_projects.extensions import UtcDateTime
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class Later:

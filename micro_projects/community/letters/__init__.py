@@ -1,1 +1,1 @@
-"""Messages to people: their inbox here, e-mail where given; each package names its own (``letters.py``)."""
+"""Messages to people: their inbox here, e-mail where given; each package names its own (``notifications.py``)."""

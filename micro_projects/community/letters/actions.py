@@ -11,18 +11,18 @@ from typing import Any, NamedTuple, cast
 from flask import current_app
 from sqlalchemy import Table, delete, func, insert, select, update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import queries, rules
 from micro_projects.community.letters.models import Follow, Letter, Mailing
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence
 
 
 def send(

@@ -10,7 +10,7 @@ from sqlalchemy import func, select
 from micro_projects.community.letters import actions
 from micro_projects.community.letters.models import Mailing
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 
 
 def mailings(now: datetime) -> Iterator[Due]:

@@ -13,7 +13,7 @@ from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
-from micro_projects.web.sentence import Sentence
+from micro_projects.web.i18n.messages import Sentence
 
 
 def without_address(person_ids: Sequence[int]) -> list[int]:

@@ -15,12 +15,12 @@ from sqlalchemy import Label, Select, case, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import rules
 from micro_projects.community.letters.models import Follow, Letter
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import built_once
 
 
 def unread(person_id: int) -> int:

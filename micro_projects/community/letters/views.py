@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import actions, queries
 from micro_projects.community.letters.blueprint import bp
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
-from micro_projects.web.language import language
-from micro_projects.web.numbers import whole
+from micro_projects.web.converters import whole
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.messages import fill
 from micro_projects.web.security import same_site
-from micro_projects.web.sentence import fill
+from micro_projects.web.transactions import act, me
 
 
 @bp.get("/letters")

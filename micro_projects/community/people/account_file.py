@@ -9,9 +9,9 @@ from datetime import date
 
 from micro_projects.community.people.roll.clue_rules import plain
 from micro_projects.community.people.rules import BY_SEATS, ROLES
-from micro_projects.kernel.csv_file import Fault, Row, harmless
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Column, Table, kinds
+from micro_projects.tables.rows import Fault, Row, harmless
 
 TABLE = Table(
     (
@@ -44,7 +44,7 @@ TURN = 2
 
 COLUMNS = TABLE.headings
 NEEDED = ("name", "login", "role", "place", "from")
-"""For rows that `kernel.csv_file` reads, whose days are texts."""
+"""For rows that `tables.rows` reads, whose days are texts."""
 
 _NAME = N_("姓名是空的或太长。")
 _DAY = N_("日期要写成 2026-03-02 这样。")

@@ -30,11 +30,11 @@ from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import is_masked, public_name
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def _unpadded(length: int) -> str:

@@ -17,9 +17,9 @@ from micro_projects.community.people.models import PersonKey, RoleHolding, RollE
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import MACHINES, db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.settings import WrongSetting
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 CHECK = "1 transitions"
 CAUSES = frozenset({"motion.carry", "motion.lose", "motion.grant", "motion.deny", "objection.uphold"})

@@ -7,8 +7,8 @@ from collections.abc import Collection, Sequence
 from sqlalchemy import Select, select
 
 from micro_projects.community.people.models import RollEntry
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
-from micro_projects.statements import another, built_once
 
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:

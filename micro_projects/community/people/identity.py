@@ -14,9 +14,9 @@ from micro_projects.community.people.activation.queries import administered
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.people.roll.clue_rules import part_of
+from micro_projects.db.query_cache import another
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.statements import another
 from micro_projects.tables.kinds import compact, telephone
 
 AT_ONCE = 500

@@ -18,8 +18,8 @@ from micro_projects.community.people.requests.rules import LAPSES
 from micro_projects.community.people.roll import clues, seen
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job, require_due
+from micro_projects.web.formatting import ZONE
 
 AT_ONCE = 150
 """So many in one act: others wait for it no longer than for any."""

@@ -19,7 +19,7 @@ from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.community.people.roll import clues
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 
 MOVED = ("national_id", *CONTACTS)

@@ -13,10 +13,10 @@ from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.people.rules import SET_BY_OTHERS, TYPED_BY_OTHERS
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def password_set_by_others(person_id: int, since: datetime) -> datetime | None:

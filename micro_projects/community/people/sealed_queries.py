@@ -10,8 +10,8 @@ from sqlalchemy import Select, select
 
 from micro_projects.community.people.models import PersonKey, PersonSecret
 from micro_projects.community.people.vault import Vault
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 _AT_ONCE = 30_000
 """People in one statement: SQLite takes 32,766 values, PostgreSQL 65,535."""

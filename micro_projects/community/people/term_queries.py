@@ -15,9 +15,9 @@ from micro_projects.community.people.models import (
     Person,
     RoleHolding,
 )
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHolding | None:

@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from sqlalchemy import extract, insert, literal, select
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.hooks import calls
+from micro_projects.web.formatting import ZONE
 
 
 class DayLine(NamedTuple):

@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from datetime import date
 from io import StringIO
 
-from micro_projects.kernel.csv_file import Fault, Row, quoted
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Column, Table, kinds
+from micro_projects.tables.rows import Fault, Row, quoted
 
 _ON = "上班 1 班 补班 调休上班 工作日 是 yes true".split()  # zh only
 _OFF = "放假 0 休 休息 休假 假 节假日 否 no false".split()  # zh only

@@ -12,8 +12,8 @@ from flask_babel import gettext as _
 from micro_projects import tables
 from micro_projects.community.places import actions, calendar_file, map_actions, map_rules, queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web import tables as said
-from micro_projects.web.acting import act
+from micro_projects.web import import_feedback as said
+from micro_projects.web.transactions import act
 
 
 @click.group()

@@ -14,10 +14,10 @@ from micro_projects.community.places import map_rules, queries
 from micro_projects.community.places.map_drawing import Drawing, draw
 from micro_projects.community.places.map_rules import Map
 from micro_projects.community.places.models import Place, PlaceMap
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.statements import built_once
-from micro_projects.web.language import language
+from micro_projects.web.i18n.locale import language
 
 NO_MAP = Refusal("no_map", N_("本社区还没有地图。"), N_("地图由社区工作人员或管理员上传。"), 404)
 

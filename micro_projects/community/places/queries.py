@@ -17,11 +17,11 @@ from micro_projects.community.places.calendar_file import Day, Standing
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.community.places.naming import Key
+from micro_projects.db.query_cache import another, built_once, in_or_below, starts_with
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.kernel.text import told_apart
-from micro_projects.statements import another, built_once, in_or_below, starts_with
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 NO_PLACE = Refusal("no_place", N_("没有这个辖区。"), N_("请从首页选择您的社区。"), 404)
 

@@ -12,7 +12,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def may_say(

@@ -9,7 +9,7 @@ from sqlalchemy import and_, exists, or_, select
 from micro_projects.deliberation.conduct.models import Report, WordsDecision, WordsReview
 from micro_projects.deliberation.conduct.rules import HIDING
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 CHECK = "12 nothing removed"
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
+from micro_projects.compat.keywords import renamed
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.conduct.rules import OFFICES
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.renamed import renamed
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 HIDDEN = {
     "personal": N_("一条发言因公开了别人的个人信息被隐藏；写的人可以在%(until)s前申诉。"),

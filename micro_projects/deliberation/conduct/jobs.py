@@ -9,7 +9,7 @@ from micro_projects.deliberation.conduct import review_actions as actions
 from micro_projects.deliberation.conduct import review_queries as queries
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.proposals.proposal.queries import done_keys
 
 CLOSE = "conduct.close"

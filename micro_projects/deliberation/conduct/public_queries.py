@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, case, func, select
 
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.conduct.actions import month_of
 from micro_projects.deliberation.conduct.models import (
     Contribution,
@@ -20,7 +21,6 @@ from micro_projects.deliberation.conduct.models import (
 )
 from micro_projects.deliberation.conduct.rules import GROUNDS, HIDING
 from micro_projects.extensions import db
-from micro_projects.statements import another, built_once
 
 
 @dataclass

@@ -8,10 +8,10 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, or_, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct.models import Contribution, WordsDecision, WordsReview
 from micro_projects.deliberation.conduct.rules import HIDING, Hidden
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 
 def newest_of(person_id: int, most: int) -> list[datetime]:

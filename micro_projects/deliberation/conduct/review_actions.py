@@ -12,7 +12,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.conduct import disclosing, letters, rules
+from micro_projects.deliberation.conduct import disclosing, notifications, rules
 from micro_projects.deliberation.conduct import review_queries as queries
 from micro_projects.deliberation.conduct.models import (
     Contribution,
@@ -26,9 +26,9 @@ from micro_projects.deliberation.conduct.rules import MACHINE
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import prose
 from micro_projects.web.access import permit
@@ -71,7 +71,7 @@ def _hand_on(review: WordsReview, said: rules.Said, now: datetime) -> None:
     """To the next office, when nobody of this one may decide any more."""
     free = _deciders(review, said, now)
     if review.office != rules.CHAIN[-1] and not free.holders[review.office] - free.apart:
-        _to_next(review, free, letters.REPORTED, now)
+        _to_next(review, free, notifications.REPORTED, now)
 
 
 def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: datetime) -> None:
@@ -79,7 +79,7 @@ def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: date
     review.office = free.office(review.office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
-    letters.to_office(review, free, letter, now)
+    notifications.to_office(review, free, letter, now)
 
 
 def _open(words: Contribution, said: rules.Said, by: Actor, now: datetime) -> WordsReview:
@@ -100,7 +100,7 @@ def _open(words: Contribution, said: rules.Said, by: Actor, now: datetime) -> Wo
     )
     db.session.add(review)
     db.session.flush()
-    letters.to_office(review, free, letters.REPORTED, now)
+    notifications.to_office(review, free, notifications.REPORTED, now)
     return review
 
 
@@ -114,12 +114,14 @@ def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str,
     outcome, ground = ("hide", ground) if hide else ("keep", "")
     _write(review, False, by, office, outcome, ground, reason, now)
     journal.move(review, MACHINE, "hide" if hide else "keep", by=by, at=now, ground=ground)
-    letters.to(queries.reporters(review.id), letters.HID if hide else letters.KEPT, review, now)
+    notifications.to(
+        queries.reporters(review.id), notifications.HID if hide else notifications.KEPT, review, now
+    )
     if hide:
         review.office = office
         review.due_at = due_after(now, cycles.pack_of(review.place_id).appeal_days)
         db.session.flush()
-        letters.to_author(review, now)
+        notifications.to_author(review, now)
         disclosing.hidden(review, ground, reason, office, now)
         _tell_of_quotations(review, ground, now)
 
@@ -129,7 +131,7 @@ def _tell_of_quotations(review: WordsReview, ground: str, now: datetime) -> None
     said = queries.said(review.kind, review.said_id)
     if queries.still_disclosed(review, ground, said.text):
         holders = _deciders(review, said, now).holders
-        letters.to(holders["officer"] or holders["district"], letters.QUOTED, review, now)
+        notifications.to(holders["officer"] or holders["district"], notifications.QUOTED, review, now)
 
 
 def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
@@ -149,8 +151,8 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
     review.office = free.office(queries.decisions(review.id)[False].office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
-    letters.to_office(review, free, letters.APPEALED, now)
-    letters.to([review.author_id], letters.APPEAL_RECEIVED, review, now)
+    notifications.to_office(review, free, notifications.APPEALED, now)
+    notifications.to([review.author_id], notifications.APPEAL_RECEIVED, review, now)
 
 
 def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now: datetime) -> None:
@@ -163,7 +165,9 @@ def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now
     journal.move(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
     if uphold and review.kind == "question":  # nobody could answer it meanwhile
         review.due_at = due_after(now, cycles.pack_of(review.place_id).answer_days)
-    letters.to([review.author_id], letters.RESTORED if uphold else letters.CONFIRMED, review, now)
+    notifications.to(
+        [review.author_id], notifications.RESTORED if uphold else notifications.CONFIRMED, review, now
+    )
     disclosing.appeal_decided(review, uphold, reason, office, now)
 
 
@@ -187,8 +191,8 @@ def close(by: Actor, review: WordsReview, now: datetime) -> None:
     if later := making_up.later_appeal(since, until, now):
         review.due_at = later
         journal.write(by, "conduct.extend", _ref(review), now, until=later.isoformat())
-        why = letters.LONGER if later > until else letters.LONGER_BY_HOLIDAYS
-        letters.to([review.author_id], why, review, now)
+        why = notifications.LONGER if later > until else notifications.LONGER_BY_HOLIDAYS
+        notifications.to([review.author_id], why, review, now)
         return
     journal.move(review, MACHINE, "close", by=by, at=now)
 
@@ -201,7 +205,7 @@ def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
     journal.write(by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat())
     if office != rules.CHAIN[-1]:
         free = _deciders(review, queries.said(review.kind, review.said_id), now)
-        _to_next(review, free, letters.OVERDUE, now)
+        _to_next(review, free, notifications.OVERDUE, now)
     disclosing.overdue(review, office, until, now)
 
 

@@ -23,8 +23,8 @@ from micro_projects.deliberation.conduct.rules import NO_REVIEW, NO_WORDS, Said
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.desk import MOST
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.text import line
 

@@ -29,7 +29,7 @@ from micro_projects.deliberation.council.sessions.models import (
     SecretVote,
 )
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 CHECK = "7 council votes"
 BY_MOTION = (

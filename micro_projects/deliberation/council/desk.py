@@ -13,7 +13,7 @@ from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 CHECK_IN = N_("会议%(session)s：开始签到、开会")
 TOO_FEW = N_("会议%(session)s：请假的多，预计人数不够，请改期或请成员线上参加")

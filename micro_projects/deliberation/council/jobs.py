@@ -16,9 +16,9 @@ from micro_projects.deliberation.council.secret_votes import queries as secret_q
 from micro_projects.deliberation.council.sessions import actions, queries, requirement_queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
@@ -102,7 +102,7 @@ def destroy_key(due: Due, now: datetime) -> None:
     """Overwrite one and remove it; asked again under the lock, for a vote being called has its key first."""
     for file in secret_keys.pairs().left_behind(secret_queries.public_keys()):
         if file.name == due.key:
-            kept_file.shred(file)
+            atomic_file.shred(file)
 
 
 JOBS = (

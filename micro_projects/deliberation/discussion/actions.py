@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 AGENDA = N_("社区党委 · 居委会对%(year)d年度议题提出意见，内容附后；由议事会参考，不影响程序。")
 SILENT = N_("社区党委 · 居委会在期限内没有对%(year)d年度议题提出意见；程序照常进行。")

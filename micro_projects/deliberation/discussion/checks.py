@@ -9,7 +9,7 @@ from sqlalchemy import func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionItem
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.models import Proposal
 

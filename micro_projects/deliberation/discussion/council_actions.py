@@ -9,7 +9,7 @@ from typing import Any, Protocol
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import IsSubject
-from micro_projects.deliberation.discussion import letters, rules
+from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
@@ -19,9 +19,9 @@ from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.text import line
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposals
@@ -30,7 +30,7 @@ from micro_projects.proposals.proposal.disclosure_actions import text_facts
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.proposals.proposal.withheld import withheld_words
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 D2_TEXT = N_(
     "商议公开：%(year)d年度有%(count)d件提案经议事会同意交付表决，文本、价格、意见和表决结果附后。"
@@ -71,8 +71,8 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
         journal.write(by, "proposal.defer_again", proposal.ref, now)
     else:
         take(proposal, act, by=by, at=now)
-    told = letters.WITHOUT_VOTE if choice == "to_residents" else letters.COUNCIL[act]
-    letters.send([proposal.author_id], told, proposal, now)
+    told = notifications.WITHOUT_VOTE if choice == "to_residents" else notifications.COUNCIL[act]
+    notifications.send([proposal.author_id], told, proposal, now)
 
 
 def require_may_advance(proposal: Proposal) -> None:

@@ -10,6 +10,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar, due_after
 from micro_projects.cycles import queries as cycles
+from micro_projects.db.query_cache import fixed, in_or_below
 from micro_projects.deliberation.discussion import due_queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -21,7 +22,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import fixed, in_or_below
 
 ANSWER = N_("答复居民提问：%(title)s")
 ANSWER_LATE = N_("答复居民提问，逾期%(days)d天：%(title)s")

@@ -17,7 +17,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.deliberation.discussion.questions import jobs as question_jobs
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.proposal import queries as proposals
 
 OPINION = "deliberation.opinion_overdue"

@@ -10,6 +10,8 @@ from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal,
 
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
+from micro_projects.compat.tuples import unpacks_until
+from micro_projects.db.query_cache import built_once, fixed
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart
@@ -19,14 +21,12 @@ from micro_projects.deliberation.discussion.visits import queries as visit_queri
 from micro_projects.deliberation.discussion.visits.models import SiteVisit, VisitReport
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Line, Standing
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once, fixed
 
 
 class Summary(NamedTuple):

@@ -9,12 +9,12 @@ from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import fixed
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.statements import fixed
 
 
 def merge(token: str) -> Merge:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.discussion import rules
 from micro_projects.disclosure.log.disclosing import About
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import prose
@@ -18,7 +18,7 @@ def fit(words: str, most: int) -> str:
     words = prose(words)
     require(words, rules.EMPTY_TEXT)
     require(len(words) <= most, rules.TEXT_TOO_LONG, most=most)
-    contacts.require_none(words)
+    pii.require_none(words)
     return words
 
 

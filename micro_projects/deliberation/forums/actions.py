@@ -15,20 +15,20 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
-from micro_projects.deliberation.forums import letters, queries, refusals, rules, telling
+from micro_projects.deliberation.forums import notifications, queries, refusals, rules, telling
 from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumParticipant
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import days_ahead
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 CALLED = N_("协商会%(forum)s定于%(at)s在%(venue)s举行，参加办法和谁负责反馈一并公开。")
 HELD = N_("协商会%(forum)s已经举行，到场%(came)d人，提出意见%(points)d条，%(until)s前公开反馈。")
@@ -179,7 +179,7 @@ def _tell_authors(forum: Forum, told: Sentence, now: datetime, *, at_once: bool 
 
 def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
     starts = {"moment": forum.starts_at.isoformat()}
-    _tell_authors(forum, Sentence(letters.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
+    _tell_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
     facts: dict[str, Any] = {
         "about": plan.about or None,
         "balanced_by": forum.dimensions.split(),
@@ -212,8 +212,8 @@ def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     forum.cancelled_reason = reason
     journal.move(forum, rules.FORUM, act, by=by, at=now)
     coming = now < forum.starts_at
-    tell_participants(forum, say(letters.CANCELLED, reason=reason, instead=True), now, at_once=coming)
-    _tell_authors(forum, say(letters.YOURS_CANCELLED, reason=reason, instead=True), now, at_once=coming)
+    tell_participants(forum, say(notifications.CANCELLED, reason=reason, instead=True), now, at_once=coming)
+    _tell_authors(forum, say(notifications.YOURS_CANCELLED, reason=reason, instead=True), now, at_once=coming)
     sentence = say(CANCELLED, forum=forum.code, reason=reason)
     disclose_of(forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": said(reason)})
 
@@ -240,7 +240,7 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
     came = queries.came(queries.participants(forum.id))
     points = queries.points(forum.id)
     owing = people.holders(forum.path, now, [forum.responsible])
-    inbox.send((h.person_id for h in owing), say(letters.OWE, until=until), url(forum), now)
+    inbox.send((h.person_id for h in owing), say(notifications.OWE, until=until), url(forum), now)
     disclose_of(
         forum,
         "forum.held",

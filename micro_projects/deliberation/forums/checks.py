@@ -10,7 +10,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.forums import draw_rules, queries
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant, ForumPoint
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 CHECK = "forums"
 

@@ -8,13 +8,13 @@ from sqlalchemy import ColumnElement, Executable, exists, select
 from sqlalchemy.orm import contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.deliberation.forums.rules import RESPONSIBLE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import built_once, in_or_below
 
 RUN = N_("协商会%(forum)s：签到、记录、结束")
 DRAW = N_("协商会%(forum)s：约定公开号码，抽取参加人")

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters import passing_on
 from micro_projects.community.people.roll import seen
-from micro_projects.deliberation.forums import actions, draw_rules, letters, queries, refusals, rules
+from micro_projects.db import bulk
+from micro_projects.deliberation.forums import actions, draw_rules, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
 from micro_projects.disclosure.log import lots
@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 PURPOSE = "participants"
 POPULATION = N_("协商会%(forum)s将在名册居民%(people)d人中抽取%(places)d人：签号、分格和每格名额已公布。")
@@ -142,7 +142,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     forum.drawn_at = now
     db.session.flush()
     late = until <= now
-    told = say(letters.DRAWN_LATE) if late else say(letters.DRAWN, until=until)
+    told = say(notifications.DRAWN_LATE) if late else say(notifications.DRAWN, until=until)
     inbox.send([people[code] for code in picked.chosen], told, actions.url(forum), now, at_once=late)
     _pass_on(forum, [*people.values()], until, now)
     actions.disclose_of(
@@ -195,7 +195,7 @@ def replace(
         until = rules.reply_until(now, forum.starts_at)
         person = queries.drawn_as(forum.lot_id, next_code)
         actions.new_participant(forum, now, person_id=person, code=next_code, reply_until=until)
-        inbox.send([person], say(letters.DRAWN, until=until), actions.url(forum), now)
+        inbox.send([person], say(notifications.DRAWN, until=until), actions.url(forum), now)
         _pass_on(forum, [person], until, now)
     actions.disclose_of(
         forum,
@@ -210,5 +210,5 @@ def _pass_on(forum: Forum, asked: Sequence[int], until: datetime, now: datetime)
     """The workers hear whom no letter reaches, by their numbers on the list, while there is time to answer."""
     if now < until and (unreached := passing_on.unreached(asked, forum.place_id)):
         numbers = [str(n) for n, one in enumerate(queries.asked(forum.id), 1) if one.person_id in unreached]
-        told = say(letters.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until)
+        told = say(notifications.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until)
         passing_on.ask_workers(forum.path, [(told, f"{actions.url(forum)}/run")], now)

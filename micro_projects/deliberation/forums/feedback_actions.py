@@ -8,13 +8,13 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
-from micro_projects.deliberation.forums import actions, letters, queries, refusals, rules, telling
+from micro_projects.deliberation.forums import actions, notifications, queries, refusals, rules, telling
 from micro_projects.deliberation.forums.models import Forum, ForumPoint
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 FEEDBACK = N_(
     "协商会%(forum)s的反馈：意见%(points)d条，采纳%(taken_up)d条，部分采纳%(partly)d条，没有采纳%(refused)d条，理由逐条公开。"
@@ -63,7 +63,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
     forum.answered_at = now
     journal.move(forum, rules.FORUM, "answer", by=by, at=now)
     counts = {o: sum(p.outcome == o for p in points) for o in rules.OUTCOMES}
-    actions.tell_participants(forum, say(letters.ANSWERED), now)
+    actions.tell_participants(forum, say(notifications.ANSWERED), now)
     actions.disclose_of(
         forum,
         "forum.feedback",
@@ -97,7 +97,9 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     forum.overdue_at = now
     journal.write(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
     holders = people.holders(forum.path, now, [forum.responsible])
-    inbox.send((h.person_id for h in holders), say(letters.OVERDUE), actions.url(forum), now, at_once=True)
+    inbox.send(
+        (h.person_id for h in holders), say(notifications.OVERDUE), actions.url(forum), now, at_once=True
+    )
     until = forum.feedback_due_at
     actions.disclose_of(
         forum,

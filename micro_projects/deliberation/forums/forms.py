@@ -19,8 +19,8 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.forums import rules
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, public, required
-from micro_projects.web.show import ZONE
 
 MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
 

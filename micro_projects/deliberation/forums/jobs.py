@@ -16,7 +16,7 @@ from micro_projects.deliberation.forums import (
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 
 
 def owing(now: datetime) -> Iterator[Due]:

@@ -7,13 +7,13 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
-from micro_projects.deliberation.forums import actions, draw_actions, letters, queries, refusals, rules
+from micro_projects.deliberation.forums import actions, draw_actions, notifications, queries, refusals, rules
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ON_ROLL, permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 
 def sign_up(by: Actor, forum: Forum, why: str, now: datetime, *, entry_code: str = "") -> ForumParticipant:
@@ -40,7 +40,7 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     require(choice in ("take", "decline"), refusals.UNKNOWN)
     require(choice == "decline" or queries.taking_part(forum.id) < forum.places, refusals.FULL)
     journal.move(row, rules.PARTICIPANT, choice, by=by, at=now, forum=forum.code)
-    told = say(letters.CONFIRMED if choice == "take" else letters.NOT_CONFIRMED)
+    told = say(notifications.CONFIRMED if choice == "take" else notifications.NOT_CONFIRMED)
     inbox.send([row.person_id], told, actions.url(forum), now, at_once=True)
 
 

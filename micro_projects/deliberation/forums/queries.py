@@ -12,6 +12,8 @@ from sqlalchemy.orm import contains_eager
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
+from micro_projects.compat.tuples import unpacks_until
+from micro_projects.db.query_cache import another, built_once, fixed, starts_with
 from micro_projects.deliberation.forums.models import (
     Forum,
     ForumCell,
@@ -24,10 +26,8 @@ from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.disclosure.redactions.telling import told
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once, fixed, starts_with
 
 COMING = ("called", "drawing", "open")
 

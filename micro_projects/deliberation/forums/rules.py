@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 RUN = "moderator worker officer"
 """Who calls and runs a forum."""

@@ -21,15 +21,15 @@ from micro_projects.deliberation.forums.forms import NameNumber, Note, Reason
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.text import prose
-from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, adding, me, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.numbers import whole
-from micro_projects.web.paper import Document
+from micro_projects.web.converters import whole
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import moment
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import moment
+from micro_projects.web.transactions import act, adding, me, now
 
 
 @bp.get("/forums/<code>/run")
@@ -197,7 +197,7 @@ def sign_in_sheet(code: str) -> Any:
     """The sheet for the door."""
     one = queries.page(code)
     require(may(me(), "forum.check_in", one.place.id, one.place.path), NOT_ALLOWED)
-    return paper.printed(lambda: _sheet(code), f"{code}-sign-in")
+    return documents.printed(lambda: _sheet(code), f"{code}-sign-in")
 
 
 def _sheet(code: str) -> Document:
@@ -210,12 +210,12 @@ def _sheet(code: str) -> Document:
     ]
     columns = [(_("序号"), "text"), (_("姓名"), "text"), (_("报名情况"), "text"), (_("签名"), "blank")]
     pieces = [
-        paper.lead(forum.topic),
-        paper.facts(
+        documents.lead(forum.topic),
+        documents.facts(
             [(_("编号"), forum.code), (_("时间"), moment(forum.starts_at)), (_("地点"), forum.venue)]
         ),
-        paper.table("", columns, rows, by_hand=True),
-        paper.prose(_("请本人签名。名单只供现场核对，不公开。")),
+        documents.table("", columns, rows, by_hand=True),
+        documents.prose(_("请本人签名。名单只供现场核对，不公开。")),
     ]
     title = _("%(form)s签到表", form=_(rules.FORMS[forum.form]))
     return Document(title, one.place.name, code, forum.called_at, pieces)

@@ -17,7 +17,7 @@ from micro_projects.deliberation.conduct import queries as hidden_words
 from micro_projects.deliberation.viewpoints import queries, rules
 from micro_projects.deliberation.viewpoints.models import Conversation, Participant, Stance, Statement
 from micro_projects.extensions import db
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import line, prose
@@ -102,7 +102,7 @@ def say(
 def _add(
     conversation: Conversation, number: int, words: str, author: int, seed: bool, now: datetime
 ) -> Statement:
-    contacts.require_none(words)
+    pii.require_none(words)
     row = Statement(
         conversation_id=conversation.id,
         number=number,

@@ -23,7 +23,7 @@ from micro_projects.deliberation.viewpoints.models import (
 )
 from micro_projects.deliberation.viewpoints.queries import BEING_CUT
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 CHECK = "opinions"
 

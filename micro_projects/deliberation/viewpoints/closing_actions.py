@@ -28,7 +28,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CLOSED = N_(
     "观点征集“%(question)s”结束：%(participants)d位居民参加，观点和按组的统计附后，不含任何个人的回答。"

@@ -12,7 +12,7 @@ from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.groups.results import Result
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 
 Found = tuple[int, Result, dict[int, int | None]]
 """A version of the answers, its groups, and whose group is which."""

@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Executable, and_, func, literal, or_, sele
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.groups.results import Result, read
@@ -25,7 +26,6 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once
 
 
 def _by_code(code: str) -> ColumnElement[bool]:

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from micro_projects.deliberation.discussion.comments.rules import CARD_LINE
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 MACHINE = Machine("conversation", [step("open", "close", "closed", CLOCK, "neighbourhood 5")], {"closed"})
 

@@ -21,10 +21,10 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import adding, me, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import adding, me, me_or_none, now
 
 
 @bp.get("/c/<place>/conversations")

@@ -20,7 +20,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 FOUND = {
     "gone": N_("公示%(notice)s贴在%(board)s的那一张不见了，从%(since)s起算；由社区工作者重新张贴。"),

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, ScalarSelect, Select, Subquery, and_, exists, func, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.boards.models import SheetDown
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 KNOWN = 12
 """Boards offered."""

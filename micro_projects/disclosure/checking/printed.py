@@ -15,8 +15,8 @@ from jinja2 import Environment, FileSystemLoader
 
 from micro_projects.disclosure.checking.words import FOR_THE_SCRIPT, WORDS
 from micro_projects.kernel.tlog import note
-from micro_projects.layout import top
-from micro_projects.web.language import in_english
+from micro_projects.paths import top
+from micro_projects.web.i18n.locale import in_english
 
 TOP = top()
 MODULES = (

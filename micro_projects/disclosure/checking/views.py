@@ -13,7 +13,7 @@ from micro_projects.disclosure.checking.words import WORDS
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.web.access import allow
-from micro_projects.web.language import language
+from micro_projects.web.i18n.locale import language
 
 
 @bp.get("/v/<log>/<int:index>")

@@ -15,7 +15,7 @@ from micro_projects.disclosure.facts.words import LABELS, LONG, MONEY
 from micro_projects.kernel.disclosure import disclosure_codes
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.show import change, day, last_minute, moment
+from micro_projects.web.formatting import change, day, last_minute, moment
 
 HASH = re.compile(r"(?:sha256:)?[0-9a-f]{40,}")
 CODE = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9.]+)+")

@@ -17,11 +17,11 @@ from micro_projects.disclosure.facts.own_parts import Withheld
 from micro_projects.disclosure.facts.places import COLUMNS
 from micro_projects.disclosure.facts.values import DATE, NOWHERE, Shown, Where, label, shown
 from micro_projects.disclosure.facts.words import BOOLEANS, MAPS, MONEY
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.disclosure import disclosure_codes
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.show import day
+from micro_projects.web.formatting import day
 
 __all__ = ["PERIOD", "Block", "Shown", "Table", "block", "overview", "shown", "with_titles"]
 

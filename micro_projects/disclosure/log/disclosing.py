@@ -18,8 +18,9 @@ from sqlalchemy import Select, Table, select, update
 from sqlalchemy.orm import attributes
 from sqlalchemy.sql.dml import ReturningUpdate
 
-from micro_projects import bulk
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.log.run import Run
@@ -27,13 +28,12 @@ from micro_projects.disclosure.periods import lateness
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.disclosure import disclosure_kinds
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.tlog import merkle
-from micro_projects.statements import built_once
 from micro_projects.web import preview
-from micro_projects.web.sentence import Sentence
+from micro_projects.web.i18n.messages import Sentence
 
 VERSION = 1
 

@@ -11,20 +11,20 @@ from typing import NamedTuple, cast
 
 from sqlalchemy import Table, and_, bindparam, delete, func, select, update
 
-from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
+from micro_projects.db import bulk
 from micro_projects.disclosure.log import disclosing, population
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.lot import Draw
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
 AT_ONCE = 1000

@@ -6,10 +6,10 @@ import secrets
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
+from micro_projects.db import bulk
 from micro_projects.disclosure.log import disclosing, drawing, queries, rules
 from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other programs look for it
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
@@ -19,7 +19,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 PURPOSES = {
     "panel": N_("抽取异议办理小组"),

@@ -11,6 +11,8 @@ from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
+from micro_projects.compat.tuples import unpacks_until
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
     SUPPLEMENT_BEGINS,
@@ -25,10 +27,8 @@ from micro_projects.disclosure.log.models import (
 from micro_projects.disclosure.log.rules import NO_NOTICE_FOUND, ONLY_OVER
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import another, built_once
 
 
 def notice(code: str) -> Notice:

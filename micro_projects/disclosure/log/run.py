@@ -8,7 +8,7 @@ from typing import Any
 
 from sqlalchemy.orm import attributes
 
-from micro_projects import bulk
+from micro_projects.db import bulk
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db

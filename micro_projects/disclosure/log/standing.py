@@ -1,6 +1,6 @@
 """What the lower packages' acts put in the log: the calendar, rolls by their size, who holds which role, a cycle's end.
 
-Those packages stand below the log and tell (``kernel.calls``); this package discloses. Before a district's log begins
+Those packages stand below the log and tell (``kernel.hooks``); this package discloses. Before a district's log begins
 there is nothing to write into: its first entries then say how things stand (`begin`).
 """
 
@@ -23,7 +23,7 @@ from micro_projects.disclosure.log.queries import open_objections
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CALENDAR = N_("启用第%(version)s版工作日历，包括%(years)s年；公示期和办理期限都按它推算。")
 ROLL = N_("%(place)s的居民名册现有%(size)d人；只公开人数，本人可以登录核对自己在不在册。")

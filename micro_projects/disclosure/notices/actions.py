@@ -8,7 +8,6 @@ from typing import Any
 
 from sqlalchemy import update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested
 from micro_projects.community.journal.models import SubjectRow
@@ -16,8 +15,9 @@ from micro_projects.community.letters import queries as letter_queries
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.db import bulk
 from micro_projects.disclosure.boards import queries as down_queries
-from micro_projects.disclosure.log import letters, queries, rules
+from micro_projects.disclosure.log import notifications, queries, rules
 from micro_projects.disclosure.log.disclosing import current_log, disclose
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.rules import AT_ONCE, NO_PERIOD
@@ -29,11 +29,11 @@ from micro_projects.disclosure.sheets import rules as sheet_rules
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence
+from micro_projects.web.i18n.messages import Sentence
 
 
 def post_notice(
@@ -84,7 +84,7 @@ def post_notice(
     if supersedes and entry.supersedes is None:  # of an earlier log: nothing else says that it is replaced
         shut_gates([supersedes], [one.id for one in subjects])
     journal.write(by, "notice.post", ref, now, notice=code, index=entry.index)
-    letters.posted(notice, _people(subjects), now)
+    notifications.posted(notice, _people(subjects), now)
     calls.emit("notice_posted", "notice", notice, subjects, now)
     return notice
 
@@ -200,7 +200,7 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
         "waits_for", subject.kind, subject.id, notice
     )
     if goes_on:
-        letters.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
+        notifications.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
     _disclose_release(notice, subject, RELEASED if goes_on else rules.ONLY_OVER, now)
     calls.emit("gate_opened", subject.kind, subject.id, notice.kind, by, now)
 

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.facts.values import Where
 from micro_projects.disclosure.facts.view import Block
@@ -14,7 +15,6 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import word_diff
-from micro_projects.statements import built_once
 
 LONGEST_CHAIN = 100
 

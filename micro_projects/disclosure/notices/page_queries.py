@@ -14,7 +14,9 @@ from micro_projects.community.files.models import File
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards.models import SheetDown
 from micro_projects.disclosure.facts import own_parts
@@ -34,12 +36,10 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.sheets.models import NoticeSheet
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.grown import unpacks_until
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
-from micro_projects.statements import another, built_once
 
 Made = TypeVar("Made")
 

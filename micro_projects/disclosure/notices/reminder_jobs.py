@@ -10,13 +10,13 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.notices import reminder_letters
+from micro_projects.disclosure.notices import reminder_notifications
 from micro_projects.disclosure.notices import reminder_queries as queries
 from micro_projects.disclosure.objections import deciding
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 
 END, SHEET, BOX, CLOCK = "notice.remind_end", "notice.remind_sheet", "notice.remind_box", "objection.remind"
 
@@ -38,7 +38,7 @@ def ending(now: datetime) -> Iterator[Due]:
 
 def remind_of_end(due: Due, now: datetime) -> None:
     """Tell those with a part, objectors, and of a cycle's notices the council."""
-    reminder_letters.ending(_notice(due), now)
+    reminder_notifications.ending(_notice(due), now)
 
 
 def sheets(now: datetime) -> Iterator[Due]:
@@ -54,7 +54,7 @@ def sheets(now: datetime) -> Iterator[Due]:
 
 def remind_of_sheet(due: Due, now: datetime) -> None:
     """Tell the workers."""
-    reminder_letters.sheet(_notice(due), now)
+    reminder_notifications.sheet(_notice(due), now)
 
 
 def boxes(now: datetime) -> Iterator[Due]:
@@ -69,7 +69,7 @@ def boxes(now: datetime) -> Iterator[Due]:
 
 def remind_of_box(due: Due, now: datetime) -> None:
     """Tell the workers."""
-    reminder_letters.box(_notice(due), now)
+    reminder_notifications.box(_notice(due), now)
 
 
 def clocks(now: datetime) -> Iterator[Due]:
@@ -87,17 +87,17 @@ def remind_of_clock(due: Due, now: datetime) -> None:
     one = db.session.get_one(Objection, int(due.key.split(":")[0]))
     require_due(one.state in OPEN_STATES and one.due_at == due.due_at + queries.BEFORE)
     if one.state == "rejected":
-        reminder_letters.appeal([one.person_id], one, now)
+        reminder_notifications.appeal([one.person_id], one, now)
         return
     notice = objections.notice_of(one)
     if one.office == "panel":
         waiting = [seat.person_id for seat in objections.panel(one) if seat.voted_at is None]
-        reminder_letters.handle([who for who in waiting if _holds(who, one, notice, now)], one, now)
+        reminder_notifications.handle([who for who in waiting if _holds(who, one, notice, now)], one, now)
     elif one.handler_id is not None and _holds(one.handler_id, one, notice, now):
-        reminder_letters.handle([one.handler_id], one, now)
+        reminder_notifications.handle([one.handler_id], one, now)
     else:  # nobody without a part was found, or they have left: those who could find somebody
         officers, districts = objections.holders(notice.path, now)
-        reminder_letters.nobody([*officers, *districts], one, now)
+        reminder_notifications.nobody([*officers, *districts], one, now)
 
 
 def _holds(person_id: int, one: Objection, notice: Notice, now: datetime) -> bool:

@@ -9,10 +9,10 @@ from sqlalchemy import Select, exists, select
 
 from micro_projects.community.journal.models import DueWork
 from micro_projects.community.journal.waiting import Moment
+from micro_projects.db.query_cache import few_after
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
-from micro_projects.statements import few_after
 
 BEFORE = timedelta(hours=39)
 """Nine in the morning of the day before a last day that ends at 24:00."""

@@ -24,8 +24,8 @@ from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.log.queries import InNotice
 from micro_projects.kernel.disclosure import disclosure_kinds
-from micro_projects.web.language import language
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.messages import fill
 
 
 def sentence(entry: LogEntry) -> str:

@@ -10,7 +10,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.disclosure.log import letters
+from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import corrections, filing_queries, handling, queries, rules
@@ -20,11 +20,11 @@ from micro_projects.disclosure.periods.queries import gains_days, seems_over
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 SHIELDED = "不公开"  # how a shielded objector is named in public, in the record's own language
 RECEIVED = N_("收到对公示%(notice)s的异议%(code)s，针对%(about)s，最迟%(due)s受理；办结之前这一项暂缓。")
@@ -124,7 +124,7 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
     handling.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
     panel = queries.panel(objection) if objection.panel_lot_id else []
     waited = {objection.handler_id, *(seat.person_id for seat in panel), *handling.with_part(objection)}
-    letters.about(waited - {objection.person_id}, WITHDRAWN, objection.code, now)
+    notifications.about(waited - {objection.person_id}, WITHDRAWN, objection.code, now)
 
 
 def accept(by: Actor, objection: Objection, now: datetime) -> None:
@@ -154,7 +154,7 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     msgid = APPEALED[objection.office]
     handling.disclose_step(objection, notice, "objection.appealed", msgid, now, due=objection.due_at)
     told = {"due": objection.due_at, "private": objection.shielded}
-    letters.about([objection.person_id], letters.APPEALED, objection.code, now, **told)
+    notifications.about([objection.person_id], notifications.APPEALED, objection.code, now, **told)
 
 
 def _require_period(notice: Notice, now: datetime) -> None:
@@ -225,9 +225,11 @@ def _receive(
     behalf = person_id if by.id != person_id else None
     ref = Subject("objection", objection.id)
     journal.write(by, "objection.receive", ref, now, on_behalf_of=behalf, objection=objection.code)
-    letters.about(
-        [person_id], letters.RECEIVED, objection.code, now, due=objection.due_at, private=said.shielded
+    notifications.about(
+        [person_id], notifications.RECEIVED, objection.code, now, due=objection.due_at, private=said.shielded
     )
     row = handling.subject_row(objection, notice)
-    letters.held(handling.with_part(objection) - {person_id}, objection.code, row.code, objection.due_at, now)
+    notifications.held(
+        handling.with_part(objection) - {person_id}, objection.code, row.code, objection.due_at, now
+    )
     return objection

@@ -21,13 +21,13 @@ from sqlalchemy import (
 )
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import gate_to_come
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
 from micro_projects.disclosure.objections.rules import AT_ONCE, OPEN
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.statements import another, built_once
+from micro_projects.kernel.hooks import calls
 
 _UNDECIDED = Objection.state.in_(("received", "acknowledged"))
 

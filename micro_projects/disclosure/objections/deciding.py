@@ -11,14 +11,14 @@ from typing import Any
 from sqlalchemy import update
 from sqlalchemy.orm import attributes
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.log import letters
+from micro_projects.db import bulk
+from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log.disclosing import many
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import bearing, corrections, handling, queries, rules
@@ -26,9 +26,9 @@ from micro_projects.disclosure.objections.models import Objection, ObjectionDeci
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 
@@ -87,8 +87,8 @@ def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) 
             for one in some:
                 row = about[one.subject_id].row
                 handling.disclose_step(one, notice, "objection.acknowledged", TAKEN_UP, now, row=row, due=due)
-                letters.about(
-                    [one.person_id], letters.ACKNOWLEDGED, one.code, now, due=due, private=one.shielded
+                notifications.about(
+                    [one.person_id], notifications.ACKNOWLEDGED, one.code, now, due=due, private=one.shielded
                 )
 
 
@@ -154,8 +154,10 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     handling.hand_to(by, objection, notice, found, now)
     journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
     if msgid == OVERDUE[office]:
-        msgid, due = letters.ESCALATED, objection.due_at
-    letters.about([objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded)
+        msgid, due = notifications.ESCALATED, objection.due_at
+    notifications.about(
+        [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
+    )
 
 
 def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
@@ -173,7 +175,9 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
     to_others, to_nobody = (LEFT, NO_SUCCESSOR) if left else (STOOD_ASIDE, NOBODY_LEFT)
     msgid, due = to_others if found.handler or found.members else to_nobody, objection.due_at
     handling.disclose_step(objection, notice, "objection.undecided", msgid, now, due=due)
-    letters.about([objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded)
+    notifications.about(
+        [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
+    )
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:
@@ -189,9 +193,13 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
         row = handling.subject_row(objection, notice)
         about = Subject(row.kind, row.id)
         journal.write(by, "objection.extend", about, now, code=objection.code, until=later.isoformat())
-        told, why = (LONGER, letters.LONGER) if later > until else (HOLIDAYS, letters.LONGER_BY_HOLIDAYS)
+        told, why = (
+            (LONGER, notifications.LONGER) if later > until else (HOLIDAYS, notifications.LONGER_BY_HOLIDAYS)
+        )
         handling.disclose_step(objection, notice, "objection.extended", told, now, row=row, due=later)
-        letters.about([objection.person_id], why, objection.code, now, due=later, private=objection.shielded)
+        notifications.about(
+            [objection.person_id], why, objection.code, now, due=later, private=objection.shielded
+        )
         return
     journal.move(objection, rules.MACHINE, "lapse", by=by, at=now)
     objection.due_at = None
@@ -248,7 +256,7 @@ def _close(
     with _told_together(chosen, about):
         for one in chosen:
             _tell(one, notice, about[one.subject_id], now)
-    letters.pass_on(chosen, notice, now)
+    notifications.pass_on(chosen, notice, now)
     if outcome != rules.REJECTED:
         _carry_out(by, chosen, notice, outcome, now)
 
@@ -274,11 +282,11 @@ def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) 
     handling.disclose_step(
         one, notice, "objection.decided", msgid, now, answer=one.answer, row=about.row, due=one.due_at
     )
-    last_word = letters.FINAL_BY_PANEL if one.office == "panel" else letters.FINAL
-    told = last_word if final else letters.REJECTED if rejected else letters.UPHELD
-    letters.about([one.person_id], told, one.code, now, due=one.due_at, private=one.shielded)
+    last_word = notifications.FINAL_BY_PANEL if one.office == "panel" else notifications.FINAL
+    told = last_word if final else notifications.REJECTED if rejected else notifications.UPHELD
+    notifications.about([one.person_id], told, one.code, now, due=one.due_at, private=one.shielded)
     others = about.with_part - {one.person_id}
-    letters.ended(others, one.code, about.row.code, one.state, now)
+    notifications.ended(others, one.code, about.row.code, one.state, now)
 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:

@@ -7,6 +7,7 @@ from datetime import datetime
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import NoticeSubject
 from micro_projects.disclosure.objections.models import (
     Objection,
@@ -14,7 +15,6 @@ from micro_projects.disclosure.objections.models import (
 from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import built_once
 
 
 def next_number(notice_id: int) -> int:

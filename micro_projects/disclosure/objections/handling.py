@@ -19,19 +19,19 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
-from micro_projects.disclosure.log import letters, lots
+from micro_projects.db.query_cache import starts_with
+from micro_projects.disclosure.log import lots, notifications
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice
 from micro_projects.disclosure.objections import bearing, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import starts_with
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 NUMBER = N_("%(on)s当天（停售则为其后第一期）中国福利彩票3D开奖号码，按开奖次序的三位数字")
 DRAW_HOUR = 22
@@ -143,7 +143,9 @@ def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: 
     objection.office, objection.handler_id = found.handler or ("district", None)
     objection.panel_lot_id = None
     if found.handler:
-        letters.about([objection.handler_id], letters.HANDLE, objection.code, now, due=objection.due_at)
+        notifications.about(
+            [objection.handler_id], notifications.HANDLE, objection.code, now, due=objection.due_at
+        )
 
 
 def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
@@ -177,8 +179,8 @@ def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) ->
     objection.due_at = _due(objection, queries.notice_of(objection), now)
     ref = Subject("objection", objection.id)
     journal.write(by, "objection.seat_panel", ref, now, lot=lot.code, members=list(seated))
-    drawn = letters.DRAWN if len(seated) == rules.PANEL else letters.DRAWN_FEWER
-    letters.about(seated, drawn, objection.code, now, due=objection.due_at)
+    drawn = notifications.DRAWN if len(seated) == rules.PANEL else notifications.DRAWN_FEWER
+    notifications.about(seated, drawn, objection.code, now, due=objection.due_at)
 
 
 def subject_row(objection: Objection, notice: Notice) -> SubjectRow:

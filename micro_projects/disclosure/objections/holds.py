@@ -10,13 +10,13 @@ from flask import render_template
 from markupsafe import Markup
 from sqlalchemy import Executable, Select, and_, or_, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.statements import built_once
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 
 class Held(NamedTuple):

@@ -16,14 +16,14 @@ from micro_projects.disclosure.notices import showing
 from micro_projects.disclosure.objections import bearing, deciding, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.views import outcomes
-from micro_projects.kernel.domain import readable
+from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import act, me, now
-from micro_projects.web.answering import handle_form
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
+from micro_projects.web.transactions import act, me, now
 
 
 @bp.get("/c/<place>/objections")

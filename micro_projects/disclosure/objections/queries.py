@@ -15,6 +15,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.identity import Newcomer, recognised
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
 from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections.filing_queries import by_code_in_notice as by_code_in_notice
@@ -34,7 +35,6 @@ from micro_projects.kernel import desk
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import another, built_once
 
 
 class Case(NamedTuple):

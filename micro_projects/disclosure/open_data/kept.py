@@ -21,7 +21,7 @@ from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import FILE
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
-from micro_projects.web.seats import seat
+from micro_projects.web.concurrency_limit import seat
 
 
 class File(NamedTuple):

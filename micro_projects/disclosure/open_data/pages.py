@@ -13,7 +13,7 @@ from micro_projects.disclosure.open_data import kept, making, queries
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.language import language
+from micro_projects.web.i18n.locale import language
 
 STANDARDS = {
     "ocds-releases.json": (

@@ -16,7 +16,7 @@ from micro_projects.disclosure.open_data import answering, queries
 from micro_projects.disclosure.open_data.district import Cycle, archive
 from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.kernel.refusal import found
-from micro_projects.web.seats import Seated
+from micro_projects.web.concurrency_limit import Seated
 
 
 def sent(district: Place, in_words: bool) -> Response:

@@ -10,7 +10,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.boards import rules as down_rules
-from micro_projects.disclosure.log import letters
+from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Notice
@@ -23,7 +23,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 WHY = {
     "outage": N_("公示%(notice)s期间系统曾打不开，截止时间由%(before)s顺延到%(ends)s。"),
@@ -147,7 +147,7 @@ def _lengthen(
         },
     )
     journal.write(by, "notice.extend", ref, now, notice=notice.code, reason=reason)
-    letters.extended(notice, reason, now)
+    notifications.extended(notice, reason, now)
 
 
 def _outage_facts(outage: Outage | None) -> dict[str, str | None] | None:

@@ -6,12 +6,12 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import Select, or_, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import built_once
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 KINDS = ("overdue", "_late")
 """How the kinds of disclosure end that call somebody late."""

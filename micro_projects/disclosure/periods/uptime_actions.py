@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 OUTAGE = N_("系统从%(since)s到%(until)s打不开，共%(minutes)d分钟；受影响的公示按规则顺延。")
 LASTS = N_(

@@ -9,11 +9,11 @@ from typing import NamedTuple
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Heartbeat, Outage
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 MOST_OUTAGES, MOST_EXTENSIONS = 100, 50
 """The newest, which the page lists."""

@@ -10,7 +10,7 @@ from flask import Flask
 
 from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 log = logging.getLogger(__name__)
 EVERY = 60.0

@@ -25,11 +25,11 @@ from micro_projects.disclosure.redactions.models import Redaction, RedactionAppe
 from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 TEXT = "text"
 """The part that is the binding sentence; what fills it is sealed along with it."""

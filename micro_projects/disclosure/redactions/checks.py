@@ -10,7 +10,7 @@ from micro_projects.community.files.models import File
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.redactions.models import Redaction, RedactionPart
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 WITHHELD = "12 withheld"
 

@@ -15,7 +15,7 @@ from micro_projects.disclosure.redactions import overdue as redaction_overdue
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 
 LENGTHEN = "redaction.lengthen"
 

@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 FILE = "withheld.jsonl"
 Line = dict[str, Any]

@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import DueWork
 from micro_projects.community.letters.actions import send
 from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
+from micro_projects.db.query_cache import fixed
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.redactions import queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
@@ -20,9 +21,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import fixed
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 JOB = "redaction.appeal_late"
 LATE = N_(

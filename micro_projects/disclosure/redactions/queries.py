@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import open_to_all
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once, fixed, in_or_below
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart
@@ -19,7 +20,6 @@ from micro_projects.disclosure.redactions.rules import NEVER, NO_REDACTION, OFFI
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, fixed, in_or_below
 
 
 class Case(NamedTuple):

@@ -12,8 +12,8 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.sheets.models import FORMS, NoticeSheet
 from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
-from micro_projects.web.acting import now
+from micro_projects.kernel.check_result import Finding
+from micro_projects.web.transactions import now
 
 SHEETS = "12 disclosed"
 SOON = timedelta(minutes=10)

@@ -19,10 +19,10 @@ from micro_projects.disclosure.periods import queries as period_queries
 from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
 from micro_projects.disclosure.sheets.queries import Signed
-from micro_projects.web.language import binding
-from micro_projects.web.paper import Data, frame
-from micro_projects.web.show import day, last_minute, moment
-from micro_projects.web.typesetting import unprintable
+from micro_projects.web.formatting import day, last_minute, moment
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.pdf.documents import Data, frame
+from micro_projects.web.pdf.render import unprintable
 
 
 def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:

@@ -19,8 +19,8 @@ from micro_projects.disclosure.sheets.models import FORMS
 from micro_projects.disclosure.sheets.queries import Signed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act, now
-from micro_projects.web.typesetting import on_one_side, typeset
+from micro_projects.web.pdf.render import on_one_side, typeset
+from micro_projects.web.transactions import act, now
 
 log = logging.getLogger(__name__)
 MOST = 20

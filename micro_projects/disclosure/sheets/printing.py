@@ -12,9 +12,9 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_table import DEFAULT, PackLine, PackPart
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.disclosure.facts.view import Block, Shown, Table
-from micro_projects.kernel.domain import readable
-from micro_projects.web.paper import Data, listing
-from micro_projects.web.typesetting import drawn_code
+from micro_projects.kernel.hostnames import readable
+from micro_projects.web.pdf.documents import Data, listing
+from micro_projects.web.pdf.render import drawn_code
 
 
 @dataclass(frozen=True, slots=True)

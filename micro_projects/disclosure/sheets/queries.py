@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, case, exists, func, or_, select, true
 
 from micro_projects.community.files.models import PHOTO, File
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Log, Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.sheets.models import FORMS, NoticeSheet
@@ -18,7 +19,6 @@ from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.tlog import merkle
-from micro_projects.statements import built_once
 
 
 class Signed(NamedTuple):

@@ -14,10 +14,10 @@ from micro_projects.disclosure.sheets import queries as sheet_queries
 from micro_projects.disclosure.sheets import rules as sheet_rules
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.language import binding
-from micro_projects.web.paper import pdf
-from micro_projects.web.seats import seat
-from micro_projects.web.typesetting import typeset
+from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.pdf.documents import pdf
+from micro_projects.web.pdf.render import typeset
 
 
 @bp.get("/notices/<code>.pdf")

@@ -30,7 +30,7 @@ from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 KEY_ADDED = N_("公开日志%(log)s启用第%(n)d把签名钥匙，公钥指纹%(digits)s；旧钥匙暂时并用。")
 KEY_ENDED = N_("公开日志%(log)s停用第%(n)d把签名钥匙，它一共签了前%(size)d条。")

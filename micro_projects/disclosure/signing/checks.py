@@ -17,10 +17,10 @@ from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature
 from micro_projects.extensions import db, read_one_moment
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import cosignature, merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.web.acting import now
+from micro_projects.web.transactions import now
 
 SIGNED = "10 signed"
 

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.tlog import note
 
 _NAME = re.compile(r"log-[A-Za-z0-9-]+(-[0-9]+\.key|\.checkpoint)")
@@ -76,7 +76,7 @@ def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
     if left is not None and left.name == name:
         return left
     signer = note.Signer(name, os.urandom(note.KEY_BYTES))
-    kept_file.keep(_key(folder, code, number), f"{signer.secret_line}\n".encode())
+    atomic_file.keep(_key(folder, code, number), f"{signer.secret_line}\n".encode())
     return signer
 
 
@@ -112,7 +112,7 @@ def destroy(folder: Path, code: str, number: int) -> None:
 
 def keep(folder: Path, code: str, signed: str) -> None:
     """Remember the note signed last; on disk for good when this returns."""
-    kept_file.keep(_kept(folder, code), signed.encode())
+    atomic_file.keep(_kept(folder, code), signed.encode())
 
 
 def kept(folder: Path, code: str) -> str | None:

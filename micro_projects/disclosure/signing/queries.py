@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, and_, func, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Log, LogEntry, LogNode
 from micro_projects.disclosure.log.rules import NO_CHECKPOINT, NO_LOG
 from micro_projects.disclosure.signing.models import (
@@ -23,7 +24,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.tlog import cosignature, note, tiles
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
-from micro_projects.statements import built_once
 
 PATIENCE = timedelta(seconds=60)
 """How long an entry may wait for its signature before something is wrong."""

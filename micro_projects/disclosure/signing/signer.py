@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from flask import Flask
 
+from micro_projects.db.advisory_locks import SIGNER, turn
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import beginning as log_beginning
@@ -26,8 +27,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.turns import SIGNER, turn
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 log = logging.getLogger(__name__)
 POLL_SECONDS = 0.25

@@ -16,7 +16,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.settings import Settings
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 def is_own(settings: Settings) -> bool:

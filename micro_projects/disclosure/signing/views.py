@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tlog import note
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.language import catalogue
+from micro_projects.web.i18n.locale import catalogue
 
 WHY_NOT = {
     "fork": N_("签名程序发现，日志里的内容和上次签名时不一致。"),

@@ -15,15 +15,15 @@ from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, on, post, take
-from micro_projects.execution.project.letters import TO_COSIGN, url
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Acceptance, Project
+from micro_projects.execution.project.notifications import TO_COSIGN, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 ACCEPTED = N_(
     "项目%(code)s“%(title)s”验收合格，%(in_use)s启用，由%(maintainer)s管养。任何人可以在公示期内提出异议。"

@@ -17,14 +17,14 @@ from micro_projects.execution.acceptance.rules import ITEM, Look
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import TO_RECTIFY, TO_REINSPECT, url
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Acceptance, CheckItem, CheckTurn, Project
+from micro_projects.execution.project.notifications import TO_RECTIFY, TO_REINSPECT, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 RECTIFY = N_("项目%(code)s“%(title)s”验收有%(count)d项不合格，要整改：%(items)s。")
 RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改，监督员复验合格并会签。")

@@ -13,13 +13,13 @@ from micro_projects.deliberation.discussion.speaking import fit, other, speaker_
 from micro_projects.execution.acceptance import queries, rules
 from micro_projects.execution.project import waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import IMPRESSION_ANSWERED, url
 from micro_projects.execution.project.models import Impression, ImpressionAnswer, Project
+from micro_projects.execution.project.notifications import IMPRESSION_ANSWERED, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 
 def say_impression(

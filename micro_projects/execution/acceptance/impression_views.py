@@ -18,9 +18,9 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import allow
-from micro_projects.web.acting import adding, me
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import adding, me
 
 
 @bp.post("/projects/<code>/impressions")

@@ -11,6 +11,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.queries import Standing
 from micro_projects.deliberation.conduct.rules import Said
@@ -25,7 +26,6 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 
 class Turn(NamedTuple):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from micro_projects.kernel.machine import Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import Machine, step
 
 
 class Look(NamedTuple):

@@ -20,7 +20,7 @@ from micro_projects.execution.bank.statements.back_queries import PART_BACK
 from micro_projects.execution.bank.statements.ledger_queries import at_bank
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 CHECK = "8 bank"
 

@@ -12,6 +12,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
+from micro_projects.db.query_cache import built_once, fixed, in_or_below, starts_with
 from micro_projects.execution.bank.accounts.queries import counts, last_entered, working
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -32,8 +33,7 @@ from micro_projects.execution.project.models import Contract, Contractor, Paymen
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
-from micro_projects.statements import built_once, fixed, in_or_below, starts_with
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class ToCheck(NamedTuple):

@@ -15,7 +15,7 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.months import CYCLES, between
 from micro_projects.execution.funds.months import of as month_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 
 
 def months(now: datetime) -> Iterator[Due]:

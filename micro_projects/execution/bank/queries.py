@@ -14,6 +14,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
+from micro_projects.db.query_cache import another, built_once, fixed, in_or_below, starts_with
 from micro_projects.execution.bank.accounts.queries import usable, working
 from micro_projects.execution.bank.models import (
     BankMatch,
@@ -34,7 +35,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another, built_once, fixed, in_or_below, starts_with
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger's acts that send money to a firm."""

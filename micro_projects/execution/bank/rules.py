@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from unicodedata import normalize
 
-from micro_projects.kernel.machine import Machine, step
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.state_machine import Machine, step
 
 PAYEE_ACCOUNT = Machine(
     "payee_account",

@@ -9,6 +9,7 @@ from sqlalchemy import Select, and_, case, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
 from micro_projects.execution.funds.models import LedgerAccount, TopUp
@@ -16,7 +17,6 @@ from micro_projects.execution.funds.top_ups.queries import STANDS
 from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another, built_once
 
 OF_YEAR = and_(BudgetCode.top_up_id.is_(None), BudgetCode.payment_id.is_(None))
 

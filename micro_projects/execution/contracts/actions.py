@@ -16,16 +16,16 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.project import award_queries, parties, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Award, Contract, Contractor, Milestone, Project
+from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.waiting import end_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 SIGNED = N_(
     "项目%(code)s“%(title)s”签订合同：%(firm)s承接，金额%(amount)s，%(ends)s前完工，分%(count)d个节点。"

@@ -13,8 +13,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 SUSPENDED = N_("项目%(code)s“%(title)s”暂停实施，预计%(until)s恢复。理由：%(reason)s")
 RESUMED = N_(

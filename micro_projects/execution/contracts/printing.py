@@ -12,9 +12,9 @@ from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.execution.contracts.template import Part, Terms
 from micro_projects.execution.project.models import Contractor, Project
 from micro_projects.kernel.money import ZERO
-from micro_projects.web import paper
-from micro_projects.web.paper import Document
-from micro_projects.web.show import day
+from micro_projects.web.formatting import day
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
 
 
 def text(
@@ -37,7 +37,7 @@ def text(
     ]
     rows = [[part.title, part.evidence, part.weight, part.amount, day(part.due_on)] for part in parts]
     pieces = [
-        paper.facts(
+        documents.facts(
             [
                 (_("合同编号"), terms.number),
                 (_("甲方"), office),
@@ -50,12 +50,12 @@ def text(
                 (_("工期"), f"{day(terms.starts_on)} — {day(terms.ends_on)}"),
             ]
         ),
-        paper.heading(_("居民决议的内容")),
-        paper.blanks("", 4) if wish == WITHHELD else paper.prose(wish),
-        paper.table(_("节点和付款计划"), columns, rows),
-        paper.heading(_("条款")),
-        paper.numbered(_clauses(project.kind, pack)),
-        paper.signatures([_("甲方（盖章）"), _("乙方（盖章）"), _("签字"), _("日期")]),
+        documents.heading(_("居民决议的内容")),
+        documents.blanks("", 4) if wish == WITHHELD else documents.prose(wish),
+        documents.table(_("节点和付款计划"), columns, rows),
+        documents.heading(_("条款")),
+        documents.numbered(_clauses(project.kind, pack)),
+        documents.signatures([_("甲方（盖章）"), _("乙方（盖章）"), _("签字"), _("日期")]),
     ]
     title = _("%(kind)s合同", kind=_(KINDS[project.kind]))
     return Document(title, office, project.code, now, pieces, watermark=_("待签"))

@@ -17,16 +17,16 @@ from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
-from micro_projects.execution.project.letters import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Milestone, Project, Variation
+from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 PROPOSED = N_(
     "项目%(code)s“%(title)s”提出第%(number)d号变更：金额变化%(amount)s，工期变化%(days)d天。理由：%(reason)s"

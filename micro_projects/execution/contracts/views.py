@@ -22,11 +22,11 @@ from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import found, require
 from micro_projects.proposals.proposal.withheld import told_text
-from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import me, now
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
-from micro_projects.web.show import ZONE
+from micro_projects.web.pdf import documents
+from micro_projects.web.transactions import me, now
 
 FARTHEST = timedelta(days=5 * 366)
 """A contract's day beyond that is a wrong year, by which no work would ever be late."""
@@ -81,7 +81,7 @@ def contract_text(code: str) -> Any:
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
     office, wish = contract_queries.office(project), told_text(basis.resolved).wish if basis.resolved else ""
     typed = (form.terms(), form.parts(), pack_of(project), now())
-    return paper.printed(
+    return documents.printed(
         lambda: contract_printing.text(project, office, basis.firm, wish, *typed), f"{code}-draft"
     )
 

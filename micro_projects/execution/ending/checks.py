@@ -11,7 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.project.models import Acceptance, CheckItem, CheckTurn, Contract, Settlement
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import ZERO, Money
 
 LEDGER, PEOPLE = "8 ledger", "9 three people"

@@ -17,15 +17,15 @@ from micro_projects.execution.procurement.award_actions import cancel_award
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, take
-from micro_projects.execution.project.letters import (
+from micro_projects.execution.project.machine import MACHINE, MILESTONE
+from micro_projects.execution.project.models import Project, Termination
+from micro_projects.execution.project.notifications import (
     CONTRACT_ENDED,
     FIRM_KEPT,
     TO_ASK_REST,
     TO_SAY_ITS_SIDE_FIRST,
     url,
 )
-from micro_projects.execution.project.machine import MACHINE, MILESTONE
-from micro_projects.execution.project.models import Project, Termination
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.actions import all_asked, let_ask, unpaid
 from micro_projects.execution.settlement.claims import kept_under_contract, owed
@@ -33,7 +33,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 PROPOSED = N_("项目%(code)s“%(title)s”提请更换承接单位，理由：%(reason)s")
 KEPT = N_("项目%(code)s“%(title)s”不更换承接单位，合同继续，理由：%(reason)s")

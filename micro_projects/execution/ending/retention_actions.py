@@ -16,20 +16,20 @@ from micro_projects.execution.procurement.opening_actions import tie_facts
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import (
+from micro_projects.execution.project.models import Contractor, Mending, Project
+from micro_projects.execution.project.notifications import (
     MAY_ASK_RETENTION,
     MENDED_BY_OTHERS,
     MENDING_LAPSED,
     TO_MEND,
     url,
 )
-from micro_projects.execution.project.models import Contractor, Mending, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 ORDERED = N_(
     "项目%(code)s“%(title)s”：承接单位没有按期修好“%(defect)s”，改由%(firm)s代修，费用最多%(amount)s，从质保金支付。"

@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.places import queries as places
+from micro_projects.compat.tuples import unpacks_until
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.models import Contract, Contractor, Mending, PaymentRequest, Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import BEING_ACCEPTED
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.grown import unpacks_until
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import built_once
 
 ASKED_WITHIN = timedelta(days=90)
 """So long after it was decided a firm that mends in the contractor's place may ask to be paid."""

@@ -27,7 +27,9 @@ from micro_projects.execution.project import (
 )
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import (
+from micro_projects.execution.project.machine import MACHINE, MILESTONE
+from micro_projects.execution.project.models import Contract, Project, Termination
+from micro_projects.execution.project.notifications import (
     GOES_ON,
     GOES_ON_BY_OFFICE,
     TO_ASK_BEFORE_END,
@@ -36,8 +38,6 @@ from micro_projects.execution.project.letters import (
     WORK_ENDED,
     url,
 )
-from micro_projects.execution.project.machine import MACHINE, MILESTONE
-from micro_projects.execution.project.models import Contract, Project, Termination
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.actions import let_ask_all, require_paid
@@ -46,8 +46,8 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 PROPOSED = N_("项目%(code)s“%(title)s”提请终止，理由：%(reason)s")
 HEARD = N_("项目%(code)s“%(title)s”提请终止，承接单位说明了情况。")

@@ -9,6 +9,7 @@ from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
+from micro_projects.db.query_cache import built_once, fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.project.models import (
@@ -22,7 +23,6 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
-from micro_projects.statements import built_once, fixed
 
 HOLDERS = "firm_holders"
 

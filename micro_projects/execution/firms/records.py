@@ -7,6 +7,7 @@ from typing import Any
 
 from sqlalchemy import Executable, Select, func, literal, or_, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.firms.rules import Record
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.project.models import (
@@ -21,9 +22,8 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.execution.project.waiting import WORK
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.statements import built_once
 
 
 def records(contractor_ids: Collection[int]) -> dict[int, Record]:

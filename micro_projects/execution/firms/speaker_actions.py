@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CHANGED = N_("%(firm)s换了经办人：街道专员提出，财务确认。合同和收款账户不变。")
 NAMED = N_(

@@ -20,8 +20,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 NOTICED = N_(
     "%(firm)s在项目%(code)s“%(title)s”中：%(ground)s。按规则将暂停承接项目%(months)d个月；"

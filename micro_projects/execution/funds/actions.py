@@ -21,13 +21,13 @@ from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refused, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 OPENED = N_(
     "%(year)d年度资金到账%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"

@@ -11,13 +11,13 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places.models import Place
 from micro_projects.execution.funds.statement.closing_queries import project_ids
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.text import told_apart
-from micro_projects.web.answering import handle_form
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import named
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import named
 
 
 def trail(place: Place, year: int) -> list[tuple[str, str]]:

@@ -16,7 +16,7 @@ from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeM
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import Money
 
 CHECK = "8 ledger"

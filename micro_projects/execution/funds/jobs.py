@@ -13,8 +13,8 @@ from micro_projects.execution.funds.months import of as month_of
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.due import Due, Job
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job
+from micro_projects.web.formatting import ZONE
 
 
 def rests(now: datetime) -> Iterator[Due]:

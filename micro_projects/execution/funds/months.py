@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from datetime import date, datetime
 
 from micro_projects.kernel.clock import midnight
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
-from micro_projects.web.show import ZONE
 
 CYCLES = 4096
 """Of how many the clock keeps the months in mind: it goes through all years of all communities at every tick."""

@@ -12,6 +12,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once, fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
@@ -20,7 +21,6 @@ from micro_projects.execution.funds.rules import SOURCES
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once, fixed
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import COUNTED
 

@@ -10,9 +10,9 @@ import re
 from collections.abc import Mapping, Sequence
 from unicodedata import normalize
 
+from micro_projects.compat.keywords import renamed
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.kernel.renamed import renamed
 
 ACCOUNTS = {
     "grant": N_("财政拨入"),

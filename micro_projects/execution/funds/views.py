@@ -17,9 +17,9 @@ from micro_projects.execution.funds.statement import closing_queries
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.words import picture, where
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
-from micro_projects.web import paging, show
+from micro_projects.web import formatting, paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import me_or_none
+from micro_projects.web.transactions import me_or_none
 
 NEWEST = 5
 """How many postings the first page shows; all of them have a page of their own."""
@@ -44,7 +44,7 @@ def money(place: str, year: int) -> Any:
         may_top_up=cycle.state == "open" and may(who, "funds.record_top_up", cycle.place_id, cycle.path),
         may_freeze=may(who, "funds.ask_freeze", cycle.place_id, cycle.path),
         lines=queries.postings(cycle.id, limit=NEWEST),
-        month_name=show.month,
+        month_name=formatting.month,
         accounts=rules.ACCOUNTS,
         acts=rules.ACT_WORDS,
     )
@@ -71,7 +71,7 @@ def postings(place: str, year: int) -> Any:
         trail=trail(community, year),
         place=community,
         year=year,
-        month_name=show.month,
+        month_name=formatting.month,
         lines=page.rows,
         months=[start for start, _end in months.between(*stretch)] if stretch else [],
         projects=titles(cycle.id),

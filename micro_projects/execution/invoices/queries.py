@@ -10,6 +10,7 @@ from sqlalchemy import Select, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.invoices.models import Invoice
 from micro_projects.execution.project.models import (
     Award,
@@ -20,7 +21,6 @@ from micro_projects.execution.project.models import (
     Project,
 )
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 
 class Known(NamedTuple):

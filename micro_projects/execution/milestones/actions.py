@@ -19,16 +19,16 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Contract, Evidence, Milestone, MilestoneCheck, Project
+from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.project.waiting import end_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 DONE = N_("项目%(code)s“%(title)s”节点“%(milestone)s”已核实，累计完成%(percent)d%%。")
 NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没有通过，理由：%(reason)s")

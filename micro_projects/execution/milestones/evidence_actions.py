@@ -14,8 +14,8 @@ from micro_projects.execution.project import parties, refusals
 from micro_projects.execution.project.models import Evidence, EvidenceFile, Milestone, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 
 MOST = 20

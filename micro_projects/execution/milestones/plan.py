@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.execution.project.models import Contract, Milestone
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class Stretch(NamedTuple):

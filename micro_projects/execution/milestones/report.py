@@ -14,7 +14,7 @@ from micro_projects.execution.project.disclosing import on
 from micro_projects.execution.project.models import Contract, Milestone, Pause, Project, Wait
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 HEAD = N_("项目%(code)s“%(title)s”%(year)d年%(month)d月的进展。%(told)s")
 DONE = N_("这个月做完并核实了%(names)s，全部工作已完成%(percent)d%%。")

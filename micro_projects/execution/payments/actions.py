@@ -23,12 +23,6 @@ from micro_projects.execution.payments.invoicing import invoice_of
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import (
-    PAYMENT_RELEASED,
-    PAYMENT_RELEASED_NET,
-    PAYMENT_RETURNED,
-    url,
-)
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import (
     Contract,
@@ -38,15 +32,21 @@ from micro_projects.execution.project.models import (
     PaymentRequest,
     Project,
 )
+from micro_projects.execution.project.notifications import (
+    PAYMENT_RELEASED,
+    PAYMENT_RELEASED_NET,
+    PAYMENT_RETURNED,
+    url,
+)
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 PAID = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款），其中质保金%(withheld)s暂扣。")
 PAID_WHOLE = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款）。")

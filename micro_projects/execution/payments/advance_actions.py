@@ -11,14 +11,14 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.procurement.tie_queries import is_tied, require_untied
 from micro_projects.execution.project import award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import TO_PAY_BACK_REPLACED, url
 from micro_projects.execution.project.models import AdvanceOwed, Contract, Project
+from micro_projects.execution.project.notifications import TO_PAY_BACK_REPLACED, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没有挣得的预付款%(amount)s。")
 """As entries made earlier say it."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy import BigInteger, ColumnElement, func, select, type_coerce
 
+from micro_projects.db.query_cache import another
 from micro_projects.execution.project.models import Contract, Milestone, PaymentRequest
-from micro_projects.statements import another
 
 
 def unearned_fen() -> ColumnElement[int]:

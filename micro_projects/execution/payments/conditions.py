@@ -29,9 +29,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refusal, Refused
-from micro_projects.web.language import language
-from micro_projects.web.sentence import fill, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.messages import fill, say
 
 
 def to_request(

@@ -7,11 +7,11 @@ from functools import cache
 from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.db.query_cache import another
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.settlement.models import Termination
-from micro_projects.statements import another
 
 
 @cache

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, func, or_, select, text
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.project import queries
@@ -30,8 +31,7 @@ from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class InvoiceUse(NamedTuple):

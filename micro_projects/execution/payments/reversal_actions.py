@@ -26,11 +26,23 @@ from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.actions import require_apart_from_payee
-from micro_projects.execution.project import letters, overdue_actions, parties, queries, refusals, waiting
+from micro_projects.execution.project import (
+    notifications,
+    overdue_actions,
+    parties,
+    queries,
+    refusals,
+    waiting,
+)
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.letters import PAYMENT_REVERSED, REVERSAL_ASKED, REVERSAL_DECLINED, url
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import AdvanceOwed, Contract, PaymentRequest, Project, Reversal
+from micro_projects.execution.project.notifications import (
+    PAYMENT_REVERSED,
+    REVERSAL_ASKED,
+    REVERSAL_DECLINED,
+    url,
+)
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement.actions import let_ask
 from micro_projects.extensions import db
@@ -38,7 +50,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 REVERSED = {
     "bank": N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给承接单位。"),
@@ -156,7 +168,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
         _ask_again(project, request, now)
     elif over and spare < request.amount and claims.is_over(project):
         left = payment_conditions.unasked(project, contract, now)
-        let_ask(project, contract, left, now, letters.TO_ASK_LEFT)
+        let_ask(project, contract, left, now, notifications.TO_ASK_LEFT)
     if spare:
         words = say(TO_SOURCES, code=project.code, title=project.title, amount=spare)
         funds.give_back(by, project.subject, spare, words, now)
@@ -186,12 +198,12 @@ def _owes_less(
     """The firm hears what it still has to pay back, or what it may ask for."""
     known: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
-        words = say(letters.OWES_LESS, **known, owed=owed)
+        words = say(notifications.OWES_LESS, **known, owed=owed)
     elif left := payment_conditions.unasked(project, contract, now):
         let_ask(project, contract, left, now)
-        words = say(letters.OWES_NOTHING_MAY_ASK, **known, left=left)
+        words = say(notifications.OWES_NOTHING_MAY_ASK, **known, left=left)
     else:
-        words = say(letters.OWES_NOTHING, **known)
+        words = say(notifications.OWES_NOTHING, **known)
     inbox.send([parties.payee(request)], words, url(project), now)
 
 

@@ -32,15 +32,15 @@ from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Contract, Mending, PaymentRequest, Project
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import me, me_or_none, now
+from micro_projects.web.errors import lines
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE
+from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/projects/<code>/payments")

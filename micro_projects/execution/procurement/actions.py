@@ -20,16 +20,16 @@ from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
+from micro_projects.execution.project.notifications import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
 from micro_projects.execution.project.parties import firm_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 INVITATION = N_("项目%(code)s“%(title)s”邀请报价，至少%(need)d家，%(opens)s截止并当众开启。")
 

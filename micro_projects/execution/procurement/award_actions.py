@@ -19,14 +19,14 @@ from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
-from micro_projects.execution.project.letters import AWARDED, NOT_AWARDED, url
 from micro_projects.execution.project.models import Award, Contractor, Procurement, Project, Quotation
+from micro_projects.execution.project.notifications import AWARDED, NOT_AWARDED, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 AWARD = N_(
     "项目%(code)s“%(title)s”拟由%(firm)s承接，报价%(amount)s。任何供应商或受影响的人都可以在公示期内提出异议。"

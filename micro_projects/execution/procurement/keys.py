@@ -7,7 +7,7 @@ from pathlib import Path
 from flask import current_app
 
 from micro_projects.extensions import once_written
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.key_pairs import KeyPairs
 
 
@@ -20,4 +20,4 @@ def pairs() -> KeyPairs:
 def destroy_once_opened(public_key: bytes) -> None:
     """The key goes when the opening is written for good, not when it is rolled back."""
     file = pairs().path(public_key)
-    once_written(lambda: kept_file.shred(file))
+    once_written(lambda: atomic_file.shred(file))

@@ -7,17 +7,17 @@ from datetime import date, datetime
 
 from sqlalchemy import Executable, Select, case, exists, select
 
-from micro_projects import bulk
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
+from micro_projects.db.query_cache import another, built_once, starts_with
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.project.models import Award, BidderTie, Procurement, Quotation, Wait
 from micro_projects.extensions import db
-from micro_projects.statements import another, built_once, starts_with
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 MOST_ASKED = 3
 """For so many steps another is asked for at once: who is registered then takes the others too."""

@@ -23,7 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 OPENED = N_("项目%(code)s“%(title)s”开启报价，共%(count)d份。")
 OPENED_TIED = N_(

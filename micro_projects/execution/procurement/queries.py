@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, Select, case, func, or_, select
 
 from micro_projects.community.files.models import File
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -27,7 +28,6 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another, built_once
 
 
 def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:

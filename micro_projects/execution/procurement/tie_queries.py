@@ -16,6 +16,7 @@ from micro_projects.community.people import alike
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
 from micro_projects.execution.payments.queries import tied_to_payee
@@ -33,8 +34,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.author_queries import select_authors
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 OFFICES = ("officer", "worker", "finance")
 """Those whose holders are compared with firms."""

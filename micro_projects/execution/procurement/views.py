@@ -25,18 +25,18 @@ from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
 from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me, me_or_none, now
+from micro_projects.web.errors import lines
+from micro_projects.web.formatting import ZONE, last_minute
+from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import BACK, SEEN
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE, last_minute
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.transactions import act, me, me_or_none, now
 
 
 @bp.get("/projects/<code>/procurement")

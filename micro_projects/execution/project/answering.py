@@ -13,15 +13,15 @@ from micro_projects.community.files.preparing import Prepared
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project, Reversal, Termination, Variation
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import NOT_ALLOWED, may
-from micro_projects.web.acting import me
-from micro_projects.web.answering import handle_form
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
+from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.transactions import me
 
 _OF_ITS_FIRM = {"deliver", "request_acceptance", "mend_item", "reply_account", "say_its_side"}
 _OF_ITS_SUPERVISORS = {"inspect", "cosign"}

@@ -21,6 +21,7 @@ from sqlalchemy import (
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import (
     AdvanceOwed,
@@ -45,7 +46,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.author_queries import select_authors, select_households, select_written
 from micro_projects.proposals.proposal.models import ProposalVersion
-from micro_projects.statements import another, built_once
 from micro_projects.voting.rounds.models import RoundProject
 
 

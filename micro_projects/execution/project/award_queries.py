@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from sqlalchemy import Select, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.models import (
     Award,
     Contractor,
@@ -15,7 +16,6 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.refusals import NO_SUCH_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 
 def contractor_of(person_id: int) -> Contractor | None:

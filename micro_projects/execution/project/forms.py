@@ -32,8 +32,8 @@ from micro_projects.execution.firms.rules import Said, credit_code
 from micro_projects.execution.invoices.forms import RequestPayment as RequestPayment
 from micro_projects.execution.procurement.rules import PAPERS
 from micro_projects.execution.procurement.sealing import MOST_TEXT
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, public, required
-from micro_projects.web.show import ZONE
 
 
 def _yes_no(yes: Any, no: Any) -> list[SelectChoice]:

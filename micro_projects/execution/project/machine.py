@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")

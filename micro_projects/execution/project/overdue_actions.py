@@ -18,7 +18,6 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import award_queries, parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
 from micro_projects.execution.project.machine import KEPT
 from micro_projects.execution.project.models import (
     AdvanceOwed,
@@ -29,16 +28,17 @@ from micro_projects.execution.project.models import (
     Project,
     Wait,
 )
+from micro_projects.execution.project.notifications import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.rules import reply_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import fill, say
+from micro_projects.web.i18n.messages import fill, say
 
 LATE = N_("项目%(code)s“%(title)s”：“%(what)s”已逾期，由%(holder)s办理，期限是%(due)s。")
 LEFT_OPEN = N_(

@@ -14,7 +14,10 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
+from micro_projects.compat.keywords import renamed
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.queries import contributed
@@ -41,12 +44,9 @@ from micro_projects.execution.project.models import (
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
-from micro_projects.kernel.renamed import renamed
-from micro_projects.statements import another, built_once
-from micro_projects.web.show import named
+from micro_projects.web.formatting import named
 
 
 @renamed(held="balances")

@@ -8,7 +8,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Termination
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found, require
 
 

@@ -9,6 +9,7 @@ from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.project.award_queries import award as award
 from micro_projects.execution.project.award_queries import contractor as contractor
@@ -38,7 +39,6 @@ from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 OPEN_PAYMENTS = ("requested", "verified")
 VOID_PAYMENTS = ("returned", "reversed")

@@ -14,17 +14,17 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.payments.queries import reversal
 from micro_projects.execution.procurement.tie_queries import barred_from, whole_finance_tied
 from micro_projects.execution.project import asked_queries, queries, rules
-from micro_projects.execution.project.letters import ALL_APART, url
 from micro_projects.execution.project.models import Contract, Milestone, PaymentRequest, Project, Wait
+from micro_projects.execution.project.notifications import ALL_APART, url
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
-from micro_projects.statements import built_once
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 LIMITS = {
     "vary_council": "vary_days",

@@ -17,9 +17,9 @@ from micro_projects.execution.payments.conditions import unasked
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
 from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import Contract, Project, Settlement, SettlementDraft
+from micro_projects.execution.project.notifications import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
 from micro_projects.execution.settlement import claims, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.claims import earned
@@ -30,7 +30,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 DRAFTED = N_(
     "项目%(code)s“%(title)s”验收公示期满，开始决算：应付承接单位%(due)s，已付%(paid)s。承接单位可以在%(at)s前核对。"

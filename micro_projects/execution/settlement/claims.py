@@ -12,6 +12,7 @@ from typing import Any
 from sqlalchemy import Select, select
 
 from micro_projects.community.places import queries as places
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
@@ -21,7 +22,6 @@ from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import built_once
 
 
 def owed(contract: Contract) -> Money:

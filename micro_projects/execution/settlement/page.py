@@ -18,7 +18,7 @@ from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.queries import Penalty, Plan, Worked
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.refusals import words
+from micro_projects.web.errors import words
 
 
 @dataclass(frozen=True, slots=True)

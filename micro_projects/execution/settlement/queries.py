@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, Select, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
@@ -33,8 +34,7 @@ from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.rules import Delay, Showing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import another, built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class Penalty(NamedTuple):

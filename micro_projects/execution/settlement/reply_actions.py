@@ -16,24 +16,24 @@ from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.letters import (
+from micro_projects.execution.project.models import PenaltyWaiver, Project, SettlementDraft, SettlementPoint
+from micro_projects.execution.project.notifications import (
     ACCOUNT_ANSWERED,
     ACCOUNT_DISPUTED,
     ACCOUNT_INSISTED,
     ACCOUNT_NOBODY,
     PENALTY_WAIVED,
 )
-from micro_projects.execution.project.models import PenaltyWaiver, Project, SettlementDraft, SettlementPoint
 from micro_projects.execution.settlement import claims, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 SAID = {
     "agreed": N_("项目%(code)s“%(title)s”：承接单位同意决算草案。"),

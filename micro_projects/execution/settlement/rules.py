@@ -8,9 +8,9 @@ from datetime import date, datetime
 from fractions import Fraction
 from typing import NamedTuple
 
-from micro_projects.kernel.machine import Machine, step
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import Machine, step
 
 # -- delay -------------------------------------------------------------------------------------------------
 

@@ -11,16 +11,16 @@ from micro_projects.community.people.rules import NO_SUCH_LOGIN
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.kernel.text import line, prose
-from micro_projects.neighbourhood.exchange import letters, need_actions, queries, rules
+from micro_projects.neighbourhood.exchange import need_actions, notifications, queries, rules
 from micro_projects.neighbourhood.exchange.models import Partner, PartnerOffer
 from micro_projects.neighbourhood.exchange.rules import PARTNER
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 SIGNED = N_("%(name)s和%(place)s签了共建协议%(partner)s，从%(start)s起，到%(end)s为止。")
 ENDED = N_("%(name)s的共建协议%(partner)s结束了。")
@@ -43,7 +43,7 @@ def draft(
     fits = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
     require(fits, rules.WRONG_TERM)
     account = found(people.account(login), NO_SUCH_LOGIN)
-    contacts.require_none(name, terms)
+    pii.require_none(name, terms)
     subject = journal.new_subject("partner", queries.next_code("partner", place, "P"), place.id, place.path)
     partner = Partner(
         id=subject.id,
@@ -65,7 +65,7 @@ def draft(
     db.session.add(partner)
     db.session.flush()
     journal.write(by, "partner.draft", partner.ref, now)
-    letters.about_partner([partner.person_id], letters.SIGN, partner, now)
+    notifications.about_partner([partner.person_id], notifications.SIGN, partner, now)
     return partner
 
 
@@ -80,7 +80,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
     db.session.flush()
     for earlier in queries.ended_before(partner):
         _hand_on(earlier)
-    letters.about_partner([partner.drafted_by], letters.SIGNED, partner, now)
+    notifications.about_partner([partner.drafted_by], notifications.SIGNED, partner, now)
     place = db.session.get_one(Place, partner.place_id)
     words = say(
         SIGNED,
@@ -106,7 +106,7 @@ def decline(by: Actor, partner: Partner, now: datetime) -> None:
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     move(partner, PARTNER, "decline", by=by, at=now)
     partner.due_at = None
-    letters.about_partner([partner.drafted_by], letters.DECLINED, partner, now)
+    notifications.about_partner([partner.drafted_by], notifications.DECLINED, partner, now)
 
 
 def end(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
@@ -115,7 +115,7 @@ def end(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     committee = by.holds(frozenset({"committee"}), partner.path)
     require(by.id == partner.person_id or committee, rules.NOT_THE_PARTNER)
     require(line(reason), rules.SAYS_NOTHING)
-    contacts.require_none(reason)
+    pii.require_none(reason)
     _over(by, partner, line(reason), now)
 
 
@@ -128,7 +128,7 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
         return
     move(partner, PARTNER, "lapse", by=by, at=now)
     partner.due_at = None
-    letters.about_partner([partner.drafted_by], letters.DECLINED, partner, now)
+    notifications.about_partner([partner.drafted_by], notifications.DECLINED, partner, now)
 
 
 def _hand_on(partner: Partner) -> None:
@@ -152,7 +152,7 @@ def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     _hand_on(partner)
     for need in queries.taken_by(partner.id):
         need_actions.put_back(by, need, "leave", "", now)
-    letters.about_partner([partner.person_id, partner.drafted_by], letters.ENDED, partner, now)
+    notifications.about_partner([partner.person_id, partner.drafted_by], notifications.ENDED, partner, now)
     facts = {"partner": partner.code, "organisation": partner.name, "reason": reason or None}
     words = say(ENDED, name=partner.name, partner=partner.code)
     disclose_about(partner, "partner.ended", words, now, facts)
@@ -165,7 +165,7 @@ def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) 
     require(partner.state == "in_force", rules.NOT_IN_FORCE)
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(line(text), rules.SAYS_NOTHING)
-    contacts.require_none(text)
+    pii.require_none(text)
     row = PartnerOffer(partner_id=partner.id, category=category, text=line(text), at=now, withdrawn_at=None)
     db.session.add(row)
     db.session.flush()

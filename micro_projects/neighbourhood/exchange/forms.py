@@ -13,8 +13,8 @@ from wtforms.validators import NumberRange, Optional
 
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.queries import Offered
+from micro_projects.web.converters import LARGEST
 from micro_projects.web.forms import Form, at_most, chosen, required
-from micro_projects.web.numbers import LARGEST
 
 
 def _categories() -> list[SelectChoice]:

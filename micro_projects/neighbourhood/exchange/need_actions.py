@@ -12,12 +12,12 @@ from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycles
 from micro_projects.extensions import db
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.text import line, prose
-from micro_projects.neighbourhood.exchange import letters, queries, rules
+from micro_projects.neighbourhood.exchange import notifications, queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.neighbourhood.exchange.rules import NEED
 from micro_projects.neighbourhood.limits import whole_days
@@ -26,7 +26,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import entry_of
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import NOT_ON_ROLL, permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 STAFF = frozenset({"worker", "committee"})
 WORDS = "need"
@@ -77,15 +77,15 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
     permit(by, "need.list", need.place_id, need.path)
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(line(title), rules.SAYS_NOTHING)
-    contacts.require_none(title)
+    pii.require_none(title)
     fits = found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
     NEED.target(need.state, "list")
     need.title, need.category = line(title)[: rules.LONGEST_TITLE], category
     need.offer_id = fits.offer.id if fits else None
     _step(by, need, "list", now, now + rules.TO_TAKE)
-    letters.about([need.person_id], letters.LISTED, need, now)
+    notifications.about([need.person_id], notifications.LISTED, need, now)
     if fits:
-        letters.about([fits.partner.person_id], letters.FITS, need, now)
+        notifications.about([fits.partner.person_id], notifications.FITS, need, now)
 
 
 def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
@@ -93,7 +93,7 @@ def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
     permit(by, "need.list", need.place_id, need.path)
     require(line(reason), rules.SAYS_NOTHING)
     _step(by, need, "decline", now, None, text=line(reason))
-    letters.about([need.person_id], letters.NOT_LISTED, need, now)
+    notifications.about([need.person_id], notifications.NOT_LISTED, need, now)
 
 
 def withdraw(by: Actor, need: Need, now: datetime) -> None:
@@ -110,7 +110,7 @@ def take(by: Actor, need: Need, now: datetime) -> None:
     NEED.target(need.state, "take")
     need.partner_id = partner.id
     _step(by, need, "take", now, now + rules.TO_DO)
-    letters.about([need.person_id], letters.TAKEN, need, now)
+    notifications.about([need.person_id], notifications.TAKEN, need, now)
 
 
 def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
@@ -118,7 +118,7 @@ def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(line(reason), rules.SAYS_NOTHING)
-    contacts.require_none(reason)
+    pii.require_none(reason)
     put_back(by, need, "give_up", line(reason), now)
 
 
@@ -128,7 +128,7 @@ def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> No
     _step(by, need, "give_up", now, until, turn=turn, text=reason)
     need.partner_id = None
     db.session.flush()
-    letters.about([need.person_id], letters.BACK, need, now)
+    notifications.about([need.person_id], notifications.BACK, need, now)
 
 
 def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
@@ -136,9 +136,9 @@ def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(line(text), rules.SAYS_NOTHING)
-    contacts.require_none(text)
+    pii.require_none(text)
     _step(by, need, "finish", now, now + rules.TO_CONFIRM, text=line(text))
-    letters.about([need.person_id], letters.DONE, need, now)
+    notifications.about([need.person_id], notifications.DONE, need, now)
 
 
 def confirm(by: Actor, need: Need, rating: int, now: datetime) -> None:
@@ -158,7 +158,7 @@ def deny(by: Actor, need: Need, now: datetime) -> None:
     _step(by, need, "deny", now, now + rules.TO_TAKE, behalf=behalf)
     need.partner_id = None
     db.session.flush()
-    letters.about([db.session.get_one(Partner, partner).person_id], letters.NOT_DONE, need, now)
+    notifications.about([db.session.get_one(Partner, partner).person_id], notifications.NOT_DONE, need, now)
 
 
 def propose(by: Actor, need: Need, now: datetime) -> Proposal:
@@ -197,8 +197,8 @@ def keep_time(by: Actor, need: Need, now: datetime) -> None:
         _unseen(by, need, now)
     elif need.state == "listed":
         _step(by, need, "expire", now, None)
-        told = letters.STAYS if queries.why_no_proposal(need, now) else letters.UNCLAIMED
-        letters.about([need.person_id], told, need, now)
+        told = notifications.STAYS if queries.why_no_proposal(need, now) else notifications.UNCLAIMED
+        notifications.about([need.person_id], told, need, now)
     elif need.state == "taken":
         put_back(by, need, "late", "", now)
     else:
@@ -211,7 +211,7 @@ def _unseen(by: Actor, need: Need, now: datetime) -> None:
     need.due_at = None
     journal.write(by, "need.overdue", need.ref, now)
     told = [one.person_id for one in people.holders(need.path, now, ["committee"])]
-    letters.about(told, letters.UNSEEN, need, now)
+    notifications.about(told, notifications.UNSEEN, need, now)
 
 
 # -- parts of these acts -------------------------------------------------------------------------------

@@ -14,13 +14,13 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, found
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner, PartnerOffer
-from micro_projects.statements import another, built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 MOST = 200
 """Resources of one community that a page shows."""

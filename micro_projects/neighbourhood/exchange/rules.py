@@ -7,8 +7,8 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import NamedTuple
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 CATEGORIES = {
     "daily": N_("便民服务"),

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.journal.queries import moved_lately
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.indicators import actions, queries
 from micro_projects.neighbourhood.indicators.actions import Counted
 from micro_projects.voting.rounds import queries as rounds

@@ -14,6 +14,7 @@ from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.periods.models import NoticeExtension
@@ -25,14 +26,13 @@ from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import Cell, Figures, enough
 from micro_projects.neighbourhood.lists.models import ServiceRating
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.queries import stands
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.queries import stands
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once
 from micro_projects.voting.rounds.households import channel_of, of_its_place
 from micro_projects.voting.rounds.models import Round, RoundVoter
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 YEARS = range(2020, 2100)
 """For which a year's first minute is known to the statement."""

@@ -6,19 +6,19 @@ from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.neighbourhood.lists import queries, rules
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
 from micro_projects.neighbourhood.lists.table import Entry, written
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 PUBLISHED = {
     "duties": N_("%(place)s公布责任清单第%(number)d版，共%(lines)d项：谁办、几天内办、凭什么。"),

@@ -9,11 +9,11 @@ from sqlalchemy import ColumnElement, Select, exists, func, select
 
 from micro_projects.community.people.queries import above
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
 from micro_projects.neighbourhood.lists.rules import NO_LINE
-from micro_projects.statements import another
 
 
 class InForce(NamedTuple):

@@ -18,7 +18,7 @@ LEVELS = {
     "officer": N_("街道"),
     "district": N_("区"),
 }
-"""The four levels, by the office that answers there (`neighbourhood.rules.OFFICES`)."""
+"""The four levels, by the office that answers there (`neighbourhood.service_requests.rules.OFFICES`)."""
 RATINGS = {"good": N_("好用"), "fair": N_("一般"), "poor": N_("不好用")}
 MOST_LINES = 500
 BETWEEN = re.compile(r"[\s、，,；;/]+")

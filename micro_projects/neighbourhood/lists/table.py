@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from io import StringIO
 from typing import Any, NamedTuple
 
-from micro_projects.kernel.csv_file import quoted
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.lists.rules import MOST_LINES
 from micro_projects.tables import Column, Kind, Table, kinds
 from micro_projects.tables.columns import Wrong
+from micro_projects.tables.rows import quoted
 
 LONGEST = 200
 TOO_LONG = N_("“%(column)s”太长，最多%(most)d个字。")

@@ -17,13 +17,13 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import prose
 from micro_projects.neighbourhood.limits import whole_days
-from micro_projects.neighbourhood.mediation import letters, queries, rules, sealing
+from micro_projects.neighbourhood.mediation import notifications, queries, rules, sealing
 from micro_projects.neighbourhood.mediation.models import Mediation, MediationLine, MediationPart
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.neighbourhood.mediation.rules import MACHINE
 from micro_projects.neighbourhood.mediation.sealing import UNNAMED
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Mediation:
@@ -60,7 +60,7 @@ def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Me
     asked = [_person(mediation, part) for part in there]
     if not willing:
         step(mediation, "refuse", now)
-        letters.tell(asked, now)
+        notifications.tell(asked, now)
         return mediation
     _add_part(mediation, "other", by.id)
     note(mediation, "join", by.id, now)
@@ -80,7 +80,7 @@ def _propose(mediation: Mediation, now: datetime) -> None:
     for home in {place.id, *(place_id for place_id, _name in people.rolls_of(parties).values())}:
         apart |= close_to(home, parties, now.astimezone(ZONE).date())
     person = rules.chosen(queries.candidates(place, now), apart)
-    letters.tell(parties, now)
+    notifications.tell(parties, now)
     if person is None:
         note(mediation, "nobody", None, now)
         step(mediation, "lapse", now)
@@ -106,7 +106,7 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     mine.said = True
     if all(part.said for part in case.parts if part.part in rules.PARTIES):
         step(mediation, "begin", now, now + rules.TO_TALK)
-        letters.tell(case.people(*rules.READERS), now)
+        notifications.tell(case.people(*rules.READERS), now)
 
 
 def recuse(by: Actor, case: Case, now: datetime) -> None:

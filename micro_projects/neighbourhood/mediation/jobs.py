@@ -11,7 +11,7 @@ from micro_projects.community.journal.waiting import TODAY
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.limits import at_limit
 from micro_projects.neighbourhood.mediation import actions, legal_actions, queries, rules, talking_actions
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation

@@ -13,7 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import prose
-from micro_projects.neighbourhood.mediation import letters, rules, sealing
+from micro_projects.neighbourhood.mediation import notifications, rules, sealing
 from micro_projects.neighbourhood.mediation.models import LegalQuestion
 from micro_projects.neighbourhood.mediation.sealing import UNNAMED
 from micro_projects.web.access import permit
@@ -39,7 +39,7 @@ def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
     db.session.add(row)
     db.session.flush()
     journal.write(UNNAMED, "legal.ask", None, now, place=place.id)
-    letters.tell((one.person_id for one in people.holders(place.path, now, ("counsel",))), now)
+    notifications.tell((one.person_id for one in people.holders(place.path, now, ("counsel",))), now)
     return row
 
 
@@ -52,7 +52,7 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
     row.answer = sealing.seal(row.key, {"by": by.id, "text": prose(text)})
     row.answered_at, row.due_at = now, now + rules.FORGOTTEN
     journal.write(UNNAMED, "legal.answer", None, now, place=place.id)
-    letters.tell([sealing.opened(row.key, row.question)["by"]], now)
+    notifications.tell([sealing.opened(row.key, row.question)["by"]], now)
 
 
 def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
@@ -68,5 +68,5 @@ def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
     journal.write(UNNAMED, "legal.overdue", None, now, place=row.place_id)
     committee = [one.person_id for one in people.holders(place.path, now, ("committee",))]
     counsel = [one.person_id for one in people.holders(place.path, now, ("counsel",))]
-    letters.remind(committee, place.code, now, counsel=bool(counsel))
-    letters.tell(counsel, now)
+    notifications.remind(committee, place.code, now, counsel=bool(counsel))
+    notifications.tell(counsel, now)

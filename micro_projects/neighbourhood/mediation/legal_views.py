@@ -15,9 +15,9 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.mediation import forms, legal_actions, queries, sealing
 from micro_projects.neighbourhood.mediation.views import secret_page
 from micro_projects.web.access import allow
-from micro_projects.web.acting import adding, me, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import adding, me, now
 
 
 @bp.get("/c/<place>/legal/new")

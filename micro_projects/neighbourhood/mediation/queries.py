@@ -23,7 +23,7 @@ from micro_projects.neighbourhood.mediation.models import (
     MediationPart,
 )
 from micro_projects.web import paging
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 COUNSEL = frozenset({"counsel"})
 

@@ -10,14 +10,14 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import prose
-from micro_projects.neighbourhood.mediation import letters, queries, rules
+from micro_projects.neighbourhood.mediation import notifications, queries, rules
 from micro_projects.neighbourhood.mediation.actions import note, step
 from micro_projects.neighbourhood.mediation.models import Mediation
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.neighbourhood.mediation.rules import MACHINE
 from micro_projects.neighbourhood.mediation.sealing import UNNAMED
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = False) -> None:
@@ -84,7 +84,7 @@ def leave(by: Actor, case: Case, now: datetime) -> None:
     told = _readers(case) - {by.id}
     case.mediation.code = None
     step(case.mediation, "withdraw", now)
-    letters.tell(told, now)
+    notifications.tell(told, now)
 
 
 def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
@@ -118,7 +118,7 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
     else:
         mediation.code = None
         step(mediation, "lapse", now)
-    letters.tell(told, now)
+    notifications.tell(told, now)
 
 
 def _require_asked(case: Case, state: str) -> None:
@@ -143,4 +143,4 @@ def _readers(case: Case) -> set[int]:
 
 
 def _tell_others(by: Actor, case: Case, now: datetime) -> None:
-    letters.tell(set(case.people(*rules.READERS)) - {by.id}, now)
+    notifications.tell(set(case.people(*rules.READERS)) - {by.id}, now)

@@ -21,11 +21,11 @@ from micro_projects.neighbourhood.mediation import talking_actions as talking
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.acting import adding, me, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.transactions import adding, me, now
 
 
 def secret_page(template: str, **facts: Any) -> Any:

@@ -15,14 +15,21 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import found, require
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.actions import Stranger, dispatch, fit, register, speaking, take_down
-from micro_projects.neighbourhood.dispatching import handles, invite, require_somebody_left
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.neighbourhood.lists.rules import NO_LINE, meant
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import HOLDING, MACHINE, OWN_ANSWER
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.actions import (
+    Stranger,
+    dispatch,
+    fit,
+    register,
+    speaking,
+    take_down,
+)
+from micro_projects.neighbourhood.service_requests.dispatching import handles, invite, require_somebody_left
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import HOLDING, MACHINE, OWN_ANSWER
 from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.web.access import permit

@@ -16,15 +16,15 @@ from micro_projects.community.files.forms import PhotoField
 from micro_projects.community.places.map_queries import Edition
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
-from micro_projects.neighbourhood.forms import Report, choices
 from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.neighbourhood.lists.rules import LEVELS
-from micro_projects.neighbourhood.rules import LONGEST
+from micro_projects.neighbourhood.service_requests.forms import Report, choices
+from micro_projects.neighbourhood.service_requests.rules import LONGEST
 from micro_projects.neighbourhood.troubles.rules import DANGER, Spot
 from micro_projects.proposals.points.forms import SIZES
+from micro_projects.web.converters import within_reach
+from micro_projects.web.formatting import named
 from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
-from micro_projects.web.numbers import within_reach
-from micro_projects.web.show import named
 
 
 class Trouble(Report):

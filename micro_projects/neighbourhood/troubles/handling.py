@@ -9,17 +9,17 @@ from sqlalchemy import select
 
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.neighbourhood import page_queries, queries
-from micro_projects.neighbourhood.dispatching import answers_as
 from micro_projects.neighbourhood.exchange.queries import time_to_propose
-from micro_projects.neighbourhood.forms import Reason
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS
-from micro_projects.neighbourhood.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests import page_queries, queries
+from micro_projects.neighbourhood.service_requests.dispatching import answers_as
+from micro_projects.neighbourhood.service_requests.forms import Reason
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
 from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort, Urgent
 from micro_projects.neighbourhood.troubles.rules import open_parts
 from micro_projects.web.access import may
-from micro_projects.web.acting import now
+from micro_projects.web.transactions import now
 
 
 def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:

@@ -8,14 +8,20 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood import rules as matter_rules
-from micro_projects.neighbourhood.actions import fit
-from micro_projects.neighbourhood.dispatching import answers_as, assign, handles, invite, note
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS, NO_LINE
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import MACHINE
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests import rules as matter_rules
+from micro_projects.neighbourhood.service_requests.actions import fit
+from micro_projects.neighbourhood.service_requests.dispatching import (
+    answers_as,
+    assign,
+    handles,
+    invite,
+    note,
+)
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.web.access import permit
 

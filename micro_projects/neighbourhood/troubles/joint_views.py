@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.handling_views import step
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.handling_views import step
 from micro_projects.neighbourhood.troubles import joint_actions as actions
 from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me
+from micro_projects.web.transactions import me
 
 
 @bp.post("/matters/<code>/sort")

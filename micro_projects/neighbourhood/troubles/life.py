@@ -8,14 +8,14 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import Select, and_, or_, select
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.neighbourhood.models import Matter, MatterTurn
-from micro_projects.neighbourhood.rules import ACTS, OFFICES
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.rules import ACTS, OFFICES
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.showing import life as proposal_life
-from micro_projects.statements import built_once
-from micro_projects.web.show import moment
+from micro_projects.web.formatting import moment
 
 TOLD = ("report", "answer", "deny", "confirm", "overdue", "price", "propose", "resume", "build")
 """Turns that the line shows."""

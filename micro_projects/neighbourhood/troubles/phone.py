@@ -9,15 +9,15 @@ from flask_babel import gettext as _
 
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.kernel.actor import Actor
-from micro_projects.neighbourhood import disclosing, queries, rules
-from micro_projects.neighbourhood.dispatching import handles
-from micro_projects.neighbourhood.forms import Answer
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests import disclosing, queries, rules
+from micro_projects.neighbourhood.service_requests.dispatching import handles
+from micro_projects.neighbourhood.service_requests.forms import Answer
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles.handling import helps
 from micro_projects.supervision.oversight.phone.answering import for_phone
 from micro_projects.supervision.oversight.phone.tasks import Task
 from micro_projects.supervision.oversight.phone.views import phone
-from micro_projects.web.unchanged import shows
+from micro_projects.web.optimistic_lock import shows
 
 MOST = 50
 

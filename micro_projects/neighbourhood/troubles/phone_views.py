@@ -5,14 +5,14 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.neighbourhood import handling_actions, queries
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.forms import Answer
+from micro_projects.neighbourhood.service_requests import handling_actions, queries
+from micro_projects.neighbourhood.service_requests.forms import Answer
 from micro_projects.neighbourhood.troubles import phone
 from micro_projects.supervision.oversight.phone.answering import Ids, received
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me
-from micro_projects.web.unchanged import require_unchanged
+from micro_projects.web.optimistic_lock import require_unchanged
+from micro_projects.web.transactions import me
 
 
 @bp.get("/supervise/matters/<code>")

@@ -11,7 +11,7 @@ from micro_projects.community.places import map_queries
 from micro_projects.community.places.map_drawing import Dot, apart
 from micro_projects.community.places.map_rules import UNIT
 from micro_projects.extensions import db
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests.models import Matter
 
 MOST = 20
 

@@ -15,14 +15,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import found, require
-from micro_projects.neighbourhood import disclosing, letters, page_queries, queries
-from micro_projects.neighbourhood import rules as matter_rules
-from micro_projects.neighbourhood.actions import fit
-from micro_projects.neighbourhood.dispatching import assign, handles, note
 from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.neighbourhood.limits import whole_days
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import ABOVE, ASK_AGAIN, MACHINE
+from micro_projects.neighbourhood.service_requests import disclosing, notifications, page_queries, queries
+from micro_projects.neighbourhood.service_requests import rules as matter_rules
+from micro_projects.neighbourhood.service_requests.actions import fit
+from micro_projects.neighbourhood.service_requests.dispatching import assign, handles, note
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import ABOVE, ASK_AGAIN, MACHINE
 from micro_projects.neighbourhood.troubles import rules
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
@@ -46,7 +46,12 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     matter.due_at = until = whole_days(now, ASK_AGAIN)
     db.session.flush()
     throughout = bool(db.session.scalar(select(time_to_propose(matter.place_id, until))))
-    letters.to(queries.reporters(matter), letters.COSTLY if throughout else letters.COSTLY_WHILE, matter, now)
+    notifications.to(
+        queries.reporters(matter),
+        notifications.COSTLY if throughout else notifications.COSTLY_WHILE,
+        matter,
+        now,
+    )
     disclosing.costly(matter, now, throughout=throughout)
 
 
@@ -76,8 +81,8 @@ def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
     matter.due_at = None
     db.session.flush()
     by_council = _by_council(made)
-    told = letters.PROPOSED_TO_COUNCIL if by_council else letters.PROPOSED
-    letters.to(queries.reporters(matter) - {made.author_id}, told, matter, now)
+    told = notifications.PROPOSED_TO_COUNCIL if by_council else notifications.PROPOSED
+    notifications.to(queries.reporters(matter) - {made.author_id}, told, matter, now)
     disclosing.proposed(matter, now, by_council=by_council)
 
 
@@ -149,9 +154,13 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
     urgent, by_council = proposal.state != "approved", _by_council(proposal)
     by_office = by_council and bool(decided_by_office([proposal.id]))
     chosen = (
-        letters.BUILT_BY_OFFICE if by_office else letters.BUILT_BY_COUNCIL if by_council else letters.BUILT
+        notifications.BUILT_BY_OFFICE
+        if by_office
+        else notifications.BUILT_BY_COUNCIL
+        if by_council
+        else notifications.BUILT
     )
-    letters.to(queries.reporters(matter), letters.ORDERED if urgent else chosen, matter, now)
+    notifications.to(queries.reporters(matter), notifications.ORDERED if urgent else chosen, matter, now)
     disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council, by_office=by_office)
 
 
@@ -160,5 +169,5 @@ def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:
     assign(matter, office, now)  # with its limit, which no open matter is without
     move(matter, MACHINE, act, by=CLOCK_ACTOR, at=now)
     journal.write(CLOCK_ACTOR, "matter.settle_proposal", matter.ref, now, office=matter.office)
-    letters.to(queries.reporters(matter), letters.RESUMED, matter, now)
+    notifications.to(queries.reporters(matter), notifications.RESUMED, matter, now)
     disclosing.resumed(matter, now)

@@ -7,20 +7,20 @@ from typing import Any
 
 from flask import render_template, url_for
 
-from micro_projects.neighbourhood import queries
 from micro_projects.neighbourhood.blueprint import bp
-from micro_projects.neighbourhood.forms import Reason
-from micro_projects.neighbourhood.handling_views import step
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.pages import matter_page
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.forms import Reason
+from micro_projects.neighbourhood.service_requests.handling_views import step
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.pages import matter_page
 from micro_projects.neighbourhood.troubles import proposing_actions as actions
 from micro_projects.neighbourhood.troubles import urgent_actions
 from micro_projects.neighbourhood.troubles.forms import Urgent
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me, now
-from micro_projects.web.answering import handle_form
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
+from micro_projects.web.transactions import me, now
 
 
 @bp.post("/matters/<code>/price")

@@ -11,16 +11,16 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import queries as places
+from micro_projects.db.query_cache import another
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.neighbourhood import disclosing, letters, queries
-from micro_projects.neighbourhood.actions import dispatch, register
-from micro_projects.neighbourhood.dispatching import invite, note
 from micro_projects.neighbourhood.lists import queries as lists
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import ABOVE, MACHINE, first_free
+from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries
+from micro_projects.neighbourhood.service_requests.actions import dispatch, register
+from micro_projects.neighbourhood.service_requests.dispatching import invite, note
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import ABOVE, MACHINE, first_free
 from micro_projects.neighbourhood.troubles import rules
-from micro_projects.statements import another
 from micro_projects.web.access import permit
 
 
@@ -86,7 +86,7 @@ def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
     matter.due_at = None
     db.session.flush()
     _move_along(matter)
-    letters.to(told, letters.JOINED, matter, now)
+    notifications.to(told, notifications.JOINED, matter, now)
     disclosing.closed(matter, now, signal.code)
 
 

@@ -12,11 +12,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found, require
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.actions import fit
-from micro_projects.neighbourhood.dispatching import note
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.rules import MACHINE
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.actions import fit
+from micro_projects.neighbourhood.service_requests.dispatching import note
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules
 from micro_projects.neighbourhood.troubles.proposing_actions import _go_on, built, words
 from micro_projects.proposals.proposal import queries as proposals
@@ -24,7 +24,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def order(

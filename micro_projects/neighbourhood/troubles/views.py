@@ -14,22 +14,22 @@ from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused
-from micro_projects.neighbourhood import page_queries, queries, visiting
-from micro_projects.neighbourhood import rules as matter_rules
-from micro_projects.neighbourhood.actions import VISITOR, Stranger
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.lists import queries as lists
-from micro_projects.neighbourhood.models import Matter
-from micro_projects.neighbourhood.pages import matter_page
+from micro_projects.neighbourhood.service_requests import page_queries, queries, visiting
+from micro_projects.neighbourhood.service_requests import rules as matter_rules
+from micro_projects.neighbourhood.service_requests.actions import VISITOR, Stranger
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.pages import matter_page
 from micro_projects.neighbourhood.troubles import actions
 from micro_projects.neighbourhood.troubles.forms import Trouble
 from micro_projects.neighbourhood.troubles.rules import NO_SPOT
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import adding, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import adding, me_or_none, now
 
 
 @bp.get("/c/<place>/matters/new")

@@ -17,10 +17,10 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import line, prose
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import WrittenPromise
-from micro_projects.proposals.proposal import letters, rules
+from micro_projects.proposals.proposal import notifications, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 RECORDED = {
     "consent": N_("提案%(code)s《%(title)s》第%(version)d版已取得场地权利人的书面同意。"),
@@ -92,7 +92,7 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     row.withdrawn_at, row.withdrawn_by, row.withdrawn_reason = now, by.id, reason
     db.session.flush()
     journal.write(by, "proposal.withdraw_condition", proposal.ref, now, kind=row.kind, version=row.version)
-    letters.send([proposal.author_id], letters.TAKEN_BACK, proposal, now)
+    notifications.send([proposal.author_id], notifications.TAKEN_BACK, proposal, now)
     _disclose(proposal, row, say(TAKEN_BACK[row.kind], code=proposal.code, title=proposal.title), now, reason)
 
 

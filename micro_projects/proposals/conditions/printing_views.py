@@ -12,9 +12,9 @@ from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions.rules import WRITTEN
 from micro_projects.proposals.proposal import page_queries, rules
 from micro_projects.proposals.proposal.withheld import told_text
-from micro_projects.web import paper
 from micro_projects.web.access import allow
-from micro_projects.web.paper import Document
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
 
 
 @bp.get("/proposals/<code>/conditions/<kind>.pdf")
@@ -23,7 +23,7 @@ def promise_sheet(code: str, kind: str) -> Any:
     """The sheet to be signed."""
     if kind not in WRITTEN:
         abort(404)
-    return paper.printed(lambda: _sheet(code, kind), f"{code}-{kind}")
+    return documents.printed(lambda: _sheet(code, kind), f"{code}-{kind}")
 
 
 def _sheet(code: str, kind: str) -> Document:
@@ -37,8 +37,8 @@ def _sheet(code: str, kind: str) -> Document:
         else _("下面这件居民提案办好以后，需要有人长期管养。愿意承担的单位，请在这张表上签字。")
     )
     pieces = [
-        paper.lead(asked),
-        paper.facts(
+        documents.lead(asked),
+        documents.facts(
             [
                 (_("提案"), f"{p.code} {p.title}"),
                 (_("地点"), text.location),
@@ -46,15 +46,15 @@ def _sheet(code: str, kind: str) -> Document:
                 (_("估算"), text.estimate),
             ]
         ),
-        paper.blanks(_("同意使用的场地和条件") if consent else _("管养什么、从哪天起、每年费用"), 4),
-        paper.signatures(
+        documents.blanks(_("同意使用的场地和条件") if consent else _("管养什么、从哪天起、每年费用"), 4),
+        documents.signatures(
             [
                 _("场地权利人（签字，单位盖章）") if consent else _("管养单位（盖章）"),
                 _("联系电话"),
                 _("日期"),
             ]
         ),
-        paper.prose(
+        documents.prose(
             _(
                 "签好以后交到%(place)s服务窗口：%(address)s，电话 %(phone)s。原件存社区，不公开。",
                 place=sheet.place.name,

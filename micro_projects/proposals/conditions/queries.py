@@ -13,9 +13,10 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
@@ -23,7 +24,6 @@ from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Aspect, Line, Standing
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
 
 
 def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:

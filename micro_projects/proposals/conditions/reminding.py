@@ -15,13 +15,13 @@ from micro_projects.community.places.queries import calendar
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job
+from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions import queries as conditions
 from micro_projects.proposals.conditions.rules import LACKS, WRITTEN
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 JOB_NAME = "proposal.remind_conditions"
 DAYS_LEFT = (10, 3)

@@ -10,7 +10,7 @@ from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.text import line, prose
 from micro_projects.proposals.conditions import queries as condition_queries
@@ -22,7 +22,7 @@ from micro_projects.proposals.proposal import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 LONGEST = 400
 SENTENCES = {

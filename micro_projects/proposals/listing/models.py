@@ -3,8 +3,8 @@
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.query_cache import fixed
 from micro_projects.extensions import Base, add_trigger, index_where
-from micro_projects.statements import fixed
 
 
 class ProposalNumber(Base):

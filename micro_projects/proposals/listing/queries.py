@@ -8,11 +8,11 @@ from typing import Any
 from sqlalchemy import Executable, Select, exists, func, literal, null, select, union_all
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import Base, db
 from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
 
 STOPPED = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.stop")
 """Of a `Proposal` in a query: an urgent order that an objection stopped, whatever its state is."""

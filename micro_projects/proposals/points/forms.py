@@ -10,8 +10,8 @@ from wtforms.validators import Optional
 
 from micro_projects.community.places.map_drawing import Projection
 from micro_projects.proposals.points.rules import Where
+from micro_projects.web.converters import within_reach
 from micro_projects.web.forms import Form
-from micro_projects.web.numbers import within_reach
 
 SIZES = (288, 640)
 """How wide the picture to press on is drawn, in pixels: a browser tells where it was pressed in pixels of the page."""

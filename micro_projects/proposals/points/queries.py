@@ -10,9 +10,9 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place, PlaceMap
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.proposals.points.models import ProposalPoint
-from micro_projects.statements import built_once
 
 
 class Point(NamedTuple):

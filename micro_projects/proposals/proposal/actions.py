@@ -16,22 +16,22 @@ from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.points.actions import carry_point
-from micro_projects.proposals.proposal import letters, queries, rules, seconding_queries
+from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
 from micro_projects.proposals.proposal.moving import is_worker, require_author, require_no_vote, take
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 WITHDRAWN = N_("提案%(code)s《%(title)s》由提案人撤回，不再往下办理。")
 
@@ -138,7 +138,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     journal.write(by, "proposal.support", proposal.ref, now, on_behalf_of=behalf, seconds=proposal.seconds)
     if proposal.seconds >= cycle.pack.seconders:
         take(proposal, "second", by=by, at=now, seconds=proposal.seconds)
-        letters.send([proposal.author_id], letters.SECONDED, proposal, now)
+        notifications.send([proposal.author_id], notifications.SECONDED, proposal, now)
 
 
 def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -148,7 +148,7 @@ def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
     until = queries.seconding_until(cycle)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
     take(proposal, "fail_seconding", by=by, at=now, seconds=proposal.seconds)
-    letters.send([proposal.author_id], letters.NOT_SECONDED, proposal, now)
+    notifications.send([proposal.author_id], notifications.NOT_SECONDED, proposal, now)
 
 
 def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -170,11 +170,11 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
 def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     """A draft when its window closed, or a proposal that never reached the ballot when its cycle ends (C3)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
-    told = letters.UNSENT if proposal.state == "draft" else letters.LAPSED
+    told = notifications.UNSENT if proposal.state == "draft" else notifications.LAPSED
     if queries.may_yet_be_carried(proposal, now):
-        told = letters.LAPSED_DEFERRED
+        told = notifications.LAPSED_DEFERRED
     take(proposal, "lapse", by=by, at=now)
-    letters.send([proposal.author_id], told, proposal, now)
+    notifications.send([proposal.author_id], told, proposal, now)
 
 
 def carry(
@@ -225,7 +225,7 @@ def sound(proposal: Proposal, words: Text) -> Text:
 
 def require_no_contact(words: Text) -> None:
     """Refused when somebody's number is in a text that others will read."""
-    contacts.require_none(*(value for value in words.columns().values() if isinstance(value, str)))
+    pii.require_none(*(value for value in words.columns().values() if isinstance(value, str)))
 
 
 def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) -> ProposalVersion:
@@ -314,9 +314,9 @@ def _require_window(cycle: Cycle, now: datetime) -> None:
 
 
 def _tell_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
-    letters.send(
+    notifications.send(
         [proposal.author_id],
-        letters.SUBMITTED,
+        notifications.SUBMITTED,
         proposal,
         now,
         code=proposal.code,

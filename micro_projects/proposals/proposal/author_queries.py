@@ -8,8 +8,8 @@ from sqlalchemy import ColumnElement, Select, select
 
 from micro_projects.community.people.household_queries import select_households as select_households
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once
 
 
 def select_authors(proposal_id: Any) -> Select[int]:

@@ -15,10 +15,10 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import due_queries
-from micro_projects.proposals.proposal import deferral_queries, letters, queries
+from micro_projects.proposals.proposal import deferral_queries, notifications, queries
 from micro_projects.proposals.proposal.moving import take_each
 from micro_projects.proposals.proposal.page_queries import Sheet
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
 RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在年度资金，不由别的提案递补。")
@@ -73,7 +73,7 @@ def defer_left(cycle_id: int, now: datetime) -> None:
         with together():
             take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
             for proposal in left:
-                letters.send([proposal.author_id], letters.MISSED_VOTE, proposal, now)
+                notifications.send([proposal.author_id], notifications.MISSED_VOTE, proposal, now)
 
 
 def _runs_longer(cycle_id: int, now: datetime) -> bool:
@@ -91,6 +91,8 @@ def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)
         if waits and queries.entry_of(proposal.author_id, cycle.place_id) is not None:
-            letters.send([proposal.author_id], letters.TO_CARRY, proposal, now, year=cycle.year, until=until)
+            notifications.send(
+                [proposal.author_id], notifications.TO_CARRY, proposal, now, year=cycle.year, until=until
+            )
             told.append(proposal)
-    letters.pass_on(told, letters.TELL_TO_CARRY, now, year=cycle.year, until=until)
+    notifications.pass_on(told, notifications.TELL_TO_CARRY, now, year=cycle.year, until=until)

@@ -8,11 +8,12 @@ from typing import Any
 
 from sqlalchemy import Select, select
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles.models import Cycle
+from micro_projects.db import bulk
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
@@ -21,12 +22,12 @@ from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import due_queries
-from micro_projects.proposals.proposal import letters, page_queries, queries, rules, urgent_actions
+from micro_projects.proposals.proposal import notifications, page_queries, queries, rules, urgent_actions
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
     Proposal,
@@ -36,9 +37,8 @@ from micro_projects.proposals.proposal.models import (
 )
 from micro_projects.proposals.proposal.moving import take, take_each
 from micro_projects.proposals.proposal.withheld import OWN_WORDS, withheld_words
-from micro_projects.statements import built_once
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 D1_TEXT = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
@@ -201,7 +201,9 @@ def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
     counted = due_queries.is_counted(queries.cycle_of(proposal).id)
     if counted:  # no session takes it up any more
         take(proposal, "defer", by=by, at=now, counted=True)
-    letters.send([proposal.author_id], letters.AFTER_COUNT if counted else letters.BEGUN, proposal, now)
+    notifications.send(
+        [proposal.author_id], notifications.AFTER_COUNT if counted else notifications.BEGUN, proposal, now
+    )
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
@@ -228,7 +230,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         _return(decided, notice, outcome, by, now)
     elif outcome == "substance":
         take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
-        _tell_authors(selected, letters.DEFERRED, now)
+        _tell_authors(selected, notifications.DEFERRED, now)
     else:
         for one in proposals:
             calls.emit("round_void", "proposal", one.id, notice, by, now)
@@ -274,13 +276,13 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
     asked = _in(owing, *rules.MAY_OWE)
     for one in _in(asked, "deferred"):
         if later := queries.carried_to(one.id):
-            letters.send([one.author_id], letters.UPHELD_CARRIED, one, now, code=later.code)
+            notifications.send([one.author_id], notifications.UPHELD_CARRIED, one, now, code=later.code)
             asked.remove(one)
     staying = _staying(asked)
-    _tell_authors(staying, letters.AMEND_DEFERRED, now)
-    follows = letters.AMEND if notice.kind == "D1" else letters.AMEND_FOR_VOTE
+    _tell_authors(staying, notifications.AMEND_DEFERRED, now)
+    follows = notifications.AMEND if notice.kind == "D1" else notifications.AMEND_FOR_VOTE
     _tell_authors([one for one in asked if one not in staying], follows, now)
-    letters.pass_on(asked, letters.TELL_TO_AMEND, now)
+    notifications.pass_on(asked, notifications.TELL_TO_AMEND, now)
     if on_ballot := _in(owing, "on_ballot"):
         calls.emit("not_approvable", "proposal", on_ballot, by, now)
 
@@ -288,7 +290,7 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
     with inbox.together():
         for one in proposals:
-            letters.send([one.author_id], msgid, one, now)
+            notifications.send([one.author_id], msgid, one, now)
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:

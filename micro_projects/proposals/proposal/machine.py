@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 COUNT = "count"
 """The holder of steps the counting rule takes (P11): no person, not the clock."""

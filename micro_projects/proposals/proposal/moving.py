@@ -11,13 +11,13 @@ from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.conditions.queries import interested
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 STEPPED = {
     "begin": N_("提案%(code)s《%(title)s》开始商议，居民可以发表意见、提问。"),

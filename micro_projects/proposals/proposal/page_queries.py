@@ -26,12 +26,13 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import built_once, fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.periods.queries import unaccounted
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
@@ -54,7 +55,6 @@ from micro_projects.proposals.proposal.models import (
     ScreeningAppeal,
 )
 from micro_projects.proposals.proposal.queries import carry_until, seconded_by
-from micro_projects.statements import built_once, fixed
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:

@@ -14,6 +14,7 @@ from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
@@ -35,7 +36,6 @@ from micro_projects.proposals.proposal.seconding_queries import seconded_by as s
 from micro_projects.proposals.proposal.seconding_queries import seconders as seconders
 from micro_projects.proposals.proposal.seconding_queries import seconding as seconding
 from micro_projects.proposals.proposal.seconding_queries import seconding_entries as seconding_entries
-from micro_projects.statements import another, built_once
 
 
 def by_code(code: str) -> Proposal:

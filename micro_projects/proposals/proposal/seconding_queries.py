@@ -8,12 +8,12 @@ from sqlalchemy import Exists, Select, select
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.people.models import RollEntry
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import (
     Proposal,
     Second,
 )
-from micro_projects.statements import another, built_once
 
 
 def has_seconded(proposal_id: int, entry_id: int) -> bool:

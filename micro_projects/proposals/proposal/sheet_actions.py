@@ -10,7 +10,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import letters, queries, rules, seconding_queries
+from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, Second
 from micro_projects.proposals.proposal.moving import is_worker, take
@@ -40,4 +40,4 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     db.session.flush()
     if proposal.seconds >= cycle.pack.seconders:
         take(proposal, "second", by=by, at=now, seconds=proposal.seconds)
-        letters.send([proposal.author_id], letters.SECONDED, proposal, now)
+        notifications.send([proposal.author_id], notifications.SECONDED, proposal, now)

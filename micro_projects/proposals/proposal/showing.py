@@ -18,7 +18,7 @@ from micro_projects.disclosure.objections import holds
 from micro_projects.disclosure.objections.holds import Held
 from micro_projects.disclosure.periods.queries import seems_over
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
@@ -50,10 +50,10 @@ from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.page_queries import Sheet
 from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
-from micro_projects.web.language import language
-from micro_projects.web.refusals import lines
-from micro_projects.web.sentence import Sentence, fill, say
-from micro_projects.web.show import moment
+from micro_projects.web.errors import lines
+from micro_projects.web.formatting import moment
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.messages import Sentence, fill, say
 
 
 def attempt(do: Callable[[], object]) -> tuple[list[str], int]:

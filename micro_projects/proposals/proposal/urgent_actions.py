@@ -17,16 +17,16 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.disclosure.periods.queries import gains_days
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, found, require
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.actions import add_version, give_number, new_row
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take, who_decides
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 ORDERED = N_(
     "《%(title)s》等不到投票，街道按应急立项，编号%(code)s，从应急预备金里最多花%(estimate)s。"
@@ -56,8 +56,8 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     give_number(proposal, cycle, queries.next_number(cycle.id), now)
     add_version(proposal, words, author, now)
     take(proposal, "urge", by=by, at=now, matter=matter)
-    letters.send(calls("panel_members", "place", cycle.place_id), letters.URGENT, proposal, now)
-    letters.send([author], letters.CARRIED, proposal, now)
+    notifications.send(calls("panel_members", "place", cycle.place_id), notifications.URGENT, proposal, now)
+    notifications.send([author], notifications.CARRIED, proposal, now)
     sentence = say(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
     what = {"kind": words.kind, "location": words.location, "wish": said(words.wish)}
     facts = {"proposal": proposal.code, "estimate": words.estimate.fen, **what}
@@ -84,6 +84,11 @@ def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:
     """The council's motion to ratify was declared, or decided by the sub-district."""
-    by_office, told = who_decides(proposal, now), letters.RATIFIED if carried else letters.NOT_RATIFIED
+    by_office, told = (
+        who_decides(proposal, now),
+        notifications.RATIFIED if carried else notifications.NOT_RATIFIED,
+    )
     take(proposal, "ratify" if carried else "not_ratify", by=by, at=now, **by_office)
-    letters.send([proposal.author_id], letters.BY_OFFICE[told] if by_office else told, proposal, now)
+    notifications.send(
+        [proposal.author_id], notifications.BY_OFFICE[told] if by_office else told, proposal, now
+    )

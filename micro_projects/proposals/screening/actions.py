@@ -11,9 +11,9 @@ from micro_projects.disclosure.periods.queries import seems_over
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import require
-from micro_projects.proposals.proposal import disclosure_actions, letters, queries, rules
+from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.proposals.proposal import disclosure_actions, notifications, queries, rules
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.moving import require_author, require_no_interest, take, who_decides
@@ -47,10 +47,10 @@ def screen(
     row.ground, row.reason = (None if passed else ground), reason
     db.session.flush()
     take(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
-    told = letters.SCREENED_IN if passed else letters.SCREENED_OUT
-    letters.send([proposal.author_id], told, proposal, now)
+    told = notifications.SCREENED_IN if passed else notifications.SCREENED_OUT
+    notifications.send([proposal.author_id], told, proposal, now)
     if not passed:
-        letters.pass_on([proposal], letters.TELL_OF_APPEAL, now)
+        notifications.pass_on([proposal], notifications.TELL_OF_APPEAL, now)
 
 
 def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
@@ -75,9 +75,9 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
     db.session.flush()
     journal.write(by, "proposal.appeal", proposal.ref, now, on_behalf_of=behalf)
     due = places.due_after(now, queries.cycle_of(proposal).pack.appeal_council_days)
-    letters.send([proposal.author_id], letters.APPEALED, proposal, now, until=due)
+    notifications.send([proposal.author_id], notifications.APPEALED, proposal, now, until=due)
     conveners = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
-    letters.send(conveners, letters.APPEAL_COMES, proposal, now, until=due)
+    notifications.send(conveners, notifications.APPEAL_COMES, proposal, now, until=due)
 
 
 def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
@@ -90,10 +90,10 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
     db.session.flush()
     if not carried:
         journal.write(by, "proposal.not_readmit", proposal.ref, now, **who_decides(proposal, now))
-        letters.send([proposal.author_id], letters.NOT_READMITTED, proposal, now)
+        notifications.send([proposal.author_id], notifications.NOT_READMITTED, proposal, now)
         return
     take(proposal, "readmit", by=by, at=now, **who_decides(proposal, now))
-    letters.send([proposal.author_id], letters.READMITTED, proposal, now)
+    notifications.send([proposal.author_id], notifications.READMITTED, proposal, now)
     if queries.first_notice(proposal.cycle_id, "D1") is not None:
         disclosure_actions.supplement(by, "D1", proposal, now, why="readmitted")
 

@@ -8,13 +8,13 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import due_queries
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 LATE = N_(
     "逾期公开：提案%(code)s《%(title)s》对初审的申诉应在%(until)s前由居民议事会决定，尚未决定；"
@@ -31,7 +31,7 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
     _require_open(proposal)
     journal.write(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
     told = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
-    letters.send(told, letters.APPEAL_WAITS, proposal, now, until=until)
+    notifications.send(told, notifications.APPEAL_WAITS, proposal, now, until=until)
 
 
 def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
@@ -44,7 +44,7 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
     words, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
     offices = ("moderator", "officer", "district") if passed_on else ("moderator", "officer")
     told = [h.person_id for h in people.holders(proposal.path, now, offices)]
-    letters.send([proposal.author_id, *told], letters.APPEAL_LATE, proposal, now, until=until)
+    notifications.send([proposal.author_id, *told], notifications.APPEAL_LATE, proposal, now, until=until)
     disclose_about(
         proposal,
         "proposal.overdue",

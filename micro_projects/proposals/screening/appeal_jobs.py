@@ -9,7 +9,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import ScreeningAppeal

@@ -19,15 +19,15 @@ from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.machine import WRONG_STATE
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import due_queries, told_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.proposal import (
-    letters,
     lost_days,
+    notifications,
     page_queries,
     queries,
     rules,
@@ -38,7 +38,7 @@ from micro_projects.proposals.proposal.models import Decision, Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
 from micro_projects.proposals.screening.actions import require_turn
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 APPROVED = N_("提案%(code)s《%(title)s》审定立项，金额%(estimate)s，会议文号%(number)s。")
 REFUSED = N_(
@@ -77,16 +77,20 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     approved, refused, ask = (
-        (letters.APPROVED, letters.REFUSED, letters.ASK_COMES)
+        (notifications.APPROVED, notifications.REFUSED, notifications.ASK_COMES)
         if by.holds(frozenset({"officer"}), proposal.path)
-        else (letters.APPROVED_BY_DISTRICT, letters.REFUSED_BY_DISTRICT, letters.ASK_COMES_AFTER_DISTRICT)
+        else (
+            notifications.APPROVED_BY_DISTRICT,
+            notifications.REFUSED_BY_DISTRICT,
+            notifications.ASK_COMES_AFTER_DISTRICT,
+        )
     )
     told = approved if ruling.approved else refused
-    letters.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
+    notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
     if ruling.approved:
         calls.emit("proposal_approved", "proposal", proposal, by, now)
     else:
-        letters.send(_conveners(proposal, now), ask, proposal, now, until=ask_until(proposal))
+        notifications.send(_conveners(proposal, now), ask, proposal, now, until=ask_until(proposal))
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
     return row
 
@@ -104,8 +108,10 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
         take(proposal, "ask_district", by=by, at=now, **by_office)
     else:
         journal.write(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
-    told = letters.DISTRICT_ASKED if carried else letters.DISTRICT_NOT_ASKED
-    letters.send([proposal.author_id], letters.BY_OFFICE[told] if by_office else told, proposal, now)
+    told = notifications.DISTRICT_ASKED if carried else notifications.DISTRICT_NOT_ASKED
+    notifications.send(
+        [proposal.author_id], notifications.BY_OFFICE[told] if by_office else told, proposal, now
+    )
 
 
 def ask_until(proposal: Proposal) -> datetime:
@@ -142,8 +148,8 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
-    told = letters.APPROVED_BY_DISTRICT if ruling.approved else letters.REFUSED_FINALLY
-    letters.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
+    told = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
+    notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
     event = "proposal_approved" if ruling.approved else "proposal_refused"
     calls.emit(event, "proposal", proposal, by, now)
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED_FINALLY, now)
@@ -160,10 +166,10 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
     if undecided and (later := making_up.later_end(proposal.state_since, _first_given(proposal), now)):
         journal.write(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
         told = [proposal.author_id, *_conveners(proposal, now)]
-        letters.send(told, letters.ASK_LONGER, proposal, now, until=later)
+        notifications.send(told, notifications.ASK_LONGER, proposal, now, until=later)
         return
     take(proposal, "lapse", by=by, at=now)
-    letters.send([proposal.author_id], letters.REFUSED_FINALLY, proposal, now)
+    notifications.send([proposal.author_id], notifications.REFUSED_FINALLY, proposal, now)
     calls.emit("proposal_refused", "proposal", proposal, by, now)
     sentence = say(ASK_LAPSED, code=proposal.code, title=proposal.title)
     _disclose("proposal.refused_finally", sentence, proposal, now, {})

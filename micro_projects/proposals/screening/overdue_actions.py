@@ -9,10 +9,10 @@ from micro_projects.community.people import queries as people
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.proposals.proposal import letters
+from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 STEPS = {"screening": N_("初审"), "approval": N_("审定"), "ask_district": N_("提请区里复议")}
 OVERDUE = {
@@ -34,7 +34,7 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
     journal.write(by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat())
     holders = people.holders(proposal.path, now, ("officer", "district"))
     told = [h.person_id for h in holders]
-    letters.send(told, letters.OVERDUE, proposal, now, step=STEPS[what])
+    notifications.send(told, notifications.OVERDUE, proposal, now, step=STEPS[what])
     disclose_about(
         proposal,
         "proposal.overdue",

@@ -9,7 +9,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.periods import making_up
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.proposals.proposal import letters, queries, rules
+from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
 from micro_projects.web.access import permit
@@ -28,7 +28,7 @@ def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES, NOT_OWED)
-    letters.send([proposal.author_id], REMIND, proposal, now, due=queries.rerun_until(owed[-1]))
+    notifications.send([proposal.author_id], REMIND, proposal, now, due=queries.rerun_until(owed[-1]))
 
 
 def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -39,7 +39,7 @@ def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
     since = owed[-1].at
     if later := making_up.later_end(since, places.due_after(since, rules.RERUN_DAYS), now):
         journal.write(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
-        letters.send([proposal.author_id], LONGER, proposal, now, due=later)
+        notifications.send([proposal.author_id], LONGER, proposal, now, due=later)
         return
     take(proposal, "expire", by=by, at=now)
-    letters.send([proposal.author_id], EXPIRED, proposal, now)
+    notifications.send([proposal.author_id], EXPIRED, proposal, now)

@@ -14,11 +14,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import Refusal, found, require
-from micro_projects.supervision.audits import disclosing, letters, queries, rules
+from micro_projects.supervision.audits import disclosing, notifications, queries, rules
 from micro_projects.supervision.audits.machine import AUDIT
 from micro_projects.supervision.audits.models import Audit, AuditResponse
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def open_audit(
@@ -56,7 +56,7 @@ def open_audit(
     db.session.flush()
     journal.write(by, "audit.open", audit.ref, now)
     disclosing.opened(audit, place, now)
-    letters.to_audited(audit, letters.OPENED, now, by=by, ends=audit.ends_at)
+    notifications.to_audited(audit, notifications.OPENED, now, by=by, ends=audit.ends_at)
     return audit
 
 
@@ -89,7 +89,7 @@ def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
     audit.hear_until = places.due_after(now, rules.HEARING_DAYS)
     audit.reminded_at = None
     journal.move(audit, AUDIT, "hear", by=by, at=now)
-    letters.to_audited(audit, letters.HEAR, now, by=by, until=audit.hear_until)
+    notifications.to_audited(audit, notifications.HEAR, now, by=by, until=audit.hear_until)
 
 
 def resume(by: Actor, audit: Audit, now: datetime) -> None:
@@ -97,7 +97,7 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
     permit(by, "audit.resume", audit.place_id, audit.path)
     require_independent(by, audit.path)
     journal.move(audit, AUDIT, "resume", by=by, at=now)
-    letters.to_audited(audit, letters.RESUMED, now, by=by)
+    notifications.to_audited(audit, notifications.RESUMED, now, by=by)
 
 
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
@@ -112,7 +112,7 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
     db.session.flush()
     journal.write(by, "audit.respond", audit.ref, now)
-    letters.to_auditors(audit, letters.RESPONDED, now)
+    notifications.to_auditors(audit, notifications.RESPONDED, now)
 
 
 def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
@@ -129,7 +129,7 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     audit.report, audit.reported_at = text, now
     journal.move(audit, AUDIT, "report", by=by, at=now)
     disclosing.reported(audit, said, now)
-    letters.to_audited(audit, letters.REPORTED, now, by=by)
+    notifications.to_audited(audit, notifications.REPORTED, now, by=by)
 
 
 def _require_time_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
@@ -151,7 +151,7 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
     require(reason.strip(), rules.SAYS_NOTHING)
     journal.move(audit, AUDIT, "end", by=by, at=now)
     disclosing.ended(audit, reason, now)
-    letters.to_audited(audit, letters.ENDED, now, by=by)
+    notifications.to_audited(audit, notifications.ENDED, now, by=by)
 
 
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
@@ -160,10 +160,10 @@ def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
     if later := _later_end(audit, now):
         audit.hear_until = later
         journal.write(by, "audit.extend_hearing", audit.ref, now, until=later.isoformat())
-        letters.to_audited(audit, letters.LONGER, now, by=by, until=later)
+        notifications.to_audited(audit, notifications.LONGER, now, by=by, until=later)
         return
     audit.reminded_at = now
-    letters.to_auditors(audit, letters.HEARD, now)
+    notifications.to_auditors(audit, notifications.HEARD, now)
 
 
 def period(audit: Audit) -> tuple[datetime, datetime]:

@@ -8,15 +8,15 @@ from datetime import date, datetime
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.flags.scope import overlapping
 from micro_projects.supervision.audits.models import Audit, AuditResponse, FollowUp
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 LOOK = N_("审计工作台：先看疑点")
 RUNS = N_("审计%(code)s“%(title)s”正在进行")

@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits import queries
 from micro_projects.supervision.audits.models import Audit, AuditSample
 from micro_projects.supervision.oversight.models import Finding
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 OPENED = N_("审计%(code)s“%(title)s”开始：审计%(place)s从%(since)s到%(until)s的办理情况，%(ends)s前结束。")
 EXTENDED = N_("审计%(code)s延长到%(ends)s。")

@@ -9,12 +9,12 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import require
-from micro_projects.supervision.audits import disclosing, letters, queries, rules
+from micro_projects.supervision.audits import disclosing, notifications, queries, rules
 from micro_projects.supervision.audits.actions import require_independent
 from micro_projects.supervision.audits.models import Audit, AuditFinding, FollowUp
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def belongs(finding: Finding, by: Actor, now: datetime) -> None:
@@ -72,4 +72,4 @@ def remind_look(by: Actor, look: FollowUp, now: datetime) -> None:
     audit = db.session.get_one(Audit, look.audit_id)
     permit(by, "audit.remind", audit.place_id, audit.path)
     look.reminded_at = now
-    letters.to_auditors(audit, letters.LOOK, now)
+    notifications.to_auditors(audit, notifications.LOOK, now)

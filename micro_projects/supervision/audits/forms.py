@@ -14,8 +14,8 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.population_queries import POPULATIONS
+from micro_projects.web.converters import LARGEST
 from micro_projects.web.forms import Form, at_most, capitals, chosen, public, required
-from micro_projects.web.numbers import LARGEST
 
 
 class Open(Form):

@@ -8,10 +8,10 @@ from datetime import datetime
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.supervision.audits import actions, follow_up_actions, queries
 from micro_projects.supervision.audits.models import Audit, FollowUp
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def heard(now: datetime) -> Iterator[Due]:

@@ -12,10 +12,10 @@ from micro_projects.supervision.audits import forms, queries, rules, sample_acti
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.access import allow
-from micro_projects.web.acting import adding, me, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.numbers import whole
-from micro_projects.web.refusals import lines
+from micro_projects.web.converters import whole
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import adding, me, now
 
 
 @bp.get("/audits/<code>/papers/new")

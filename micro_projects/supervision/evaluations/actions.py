@@ -21,14 +21,14 @@ from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.evaluations import letters, queries, rules
+from micro_projects.supervision.evaluations import notifications, queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationAsked, EvaluationDraw
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 ASKED = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价开始：公开抽签请了%(asked)d位居民回答；名册内的其他居民也可以回答，另外统计。"
@@ -109,8 +109,8 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     _ask(made, chosen)
     journal.write(by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen))
     known = {"code": project.code, "title": project.title, "number": draw.number}
-    told = say(letters.DRAWN, title=project.title, at=made.closes_at)
-    send([one.person_id for one in chosen], told, letters.answering(project), now)
+    told = say(notifications.DRAWN, title=project.title, at=made.closes_at)
+    send([one.person_id for one in chosen], told, notifications.answering(project), now)
     disclose_about(
         project,
         "evaluation.asked",
@@ -165,9 +165,9 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
     """Once, in the middle of the time, those who were drawn and are silent."""
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
-    told = say(letters.REMINDED, title=project.title, at=made.closes_at)
+    told = say(notifications.REMINDED, title=project.title, at=made.closes_at)
     silent = [one.person_id for one in queries.silent(made.id)]
-    send(silent, told, letters.answering(project), now)
+    send(silent, told, notifications.answering(project), now)
     journal.write(by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent))
 
 

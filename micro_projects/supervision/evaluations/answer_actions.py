@@ -19,10 +19,10 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
 from micro_projects.proposals.proposal import queries as residents
-from micro_projects.supervision.evaluations import letters, queries, rules
+from micro_projects.supervision.evaluations import notifications, queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationAnswer, EvaluationAsked, EvaluationMark
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CALL_AGAIN = timedelta(hours=3)
 """Nobody is called twice within it."""
@@ -144,5 +144,5 @@ def _write(
         by, "evaluation.answer", project.ref, now, on_behalf_of=person, number=made.number, channel=channel
     )
     if helped:
-        told = say(letters.WRITTEN_DOWN, title=project.title)
+        told = say(notifications.WRITTEN_DOWN, title=project.title)
         send([person], told, f"/projects/{project.code}/evaluation", now, at_once=True)

@@ -10,7 +10,7 @@ from sqlalchemy import exists, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.project.models import Evaluation
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.supervision.evaluations import queries
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,

@@ -11,14 +11,14 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.models import Evaluation, Project, Wait
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 ACCEPTED = ("accepted", "settling", "settled")
 OVER = ("closed", "closed_with_reservations")

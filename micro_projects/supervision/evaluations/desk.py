@@ -10,13 +10,13 @@ from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.evaluations.models import EvaluationAsked
 from micro_projects.supervision.evaluations.queries import is_silent
 

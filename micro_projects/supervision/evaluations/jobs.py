@@ -13,7 +13,7 @@ from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.supervision.evaluations import actions, clock_queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
 

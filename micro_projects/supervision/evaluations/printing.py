@@ -13,11 +13,11 @@ from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.queries import Line
 from micro_projects.supervision.evaluations.rules import MARKS
-from micro_projects.web import paper
-from micro_projects.web.language import binding
-from micro_projects.web.seats import seat
-from micro_projects.web.show import last_minute
-from micro_projects.web.typesetting import typeset
+from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.render import typeset
 
 
 def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime) -> bytes:
@@ -25,7 +25,9 @@ def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime)
     names = people.secrets([one.person_id for one in to], "name")
     with binding():
         data = {
-            **paper.frame(_("居民评价问卷"), db.session.get_one(Place, project.place_id).name, project.code),
+            **documents.frame(
+                _("居民评价问卷"), db.session.get_one(Place, project.place_id).name, project.code
+            ),
             "lead": _("“%(title)s”已经用上了。抽签抽到了您，请告诉我们办得怎么样。", title=project.title),
             "until": _("请在%(at)s前交给社区工作人员，或者投进意见箱。", at=last_minute(made.closes_at)),
             "solved": [_("问题解决了吗？"), [_("解决了"), _("没有解决")]],

@@ -11,12 +11,12 @@ from sqlalchemy import ColumnElement, Select, case, exists, func, or_, select
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as point_queries
-from micro_projects.statements import another, built_once
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,

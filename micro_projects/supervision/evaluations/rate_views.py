@@ -10,13 +10,13 @@ from flask import Response, render_template, request
 from flask_babel import gettext as _
 
 from micro_projects.cycles.pack import KINDS
-from micro_projects.kernel.csv_file import quoted
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.evaluations.blueprint import bp
+from micro_projects.tables.rows import quoted
 from micro_projects.web.access import allow
 from micro_projects.web.downloads import save_as
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 BY = {
     "kind": (N_("按类别"), N_("类别")),

@@ -25,7 +25,7 @@ from micro_projects.supervision.library import queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Measure
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 LEARNED = N_("项目%(code)s“%(title)s”的经验：%(lesson)s")
 

@@ -13,6 +13,7 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.execution.project.models import Acceptance, Contract, Evaluation, Project, Settlement
 from micro_projects.extensions import db
@@ -21,7 +22,6 @@ from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
-from micro_projects.statements import built_once, in_or_below
 from micro_projects.supervision.library import rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Past

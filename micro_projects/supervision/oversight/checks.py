@@ -10,7 +10,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.execution.project.models import Award, Contractor, Project
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.supervision.oversight.models import Supervisor
 
 CHECK = "9 three people"

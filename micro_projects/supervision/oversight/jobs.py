@@ -11,7 +11,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries

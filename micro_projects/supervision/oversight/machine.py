@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 _FILLING = f"moderator worker affairs officer supervisor {CLOCK}"
 """Those standing by are seated or passed over by who enters a lot's number, and by who resigns."""

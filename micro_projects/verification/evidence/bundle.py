@@ -21,7 +21,7 @@ from micro_projects.verification.evidence import queries, reading
 from micro_projects.verification.evidence.queries import Head, Scope
 from micro_projects.verification.evidence.tree import Tree
 from micro_projects.verification.verifying import shipping
-from micro_projects.web.language import binding
+from micro_projects.web.i18n.locale import binding
 from micro_projects.web.zipping import zipped
 
 VERSION = 1

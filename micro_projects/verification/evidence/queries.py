@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.open_data import producing
@@ -18,7 +19,6 @@ from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.tlog import merkle
-from micro_projects.statements import another
 from micro_projects.verification.evidence.refusals import (
     BEFORE_REDACTION,
     NO_SIZE,
@@ -27,7 +27,7 @@ from micro_projects.verification.evidence.refusals import (
     NOTHING_YET,
     WITHHELD_MEANWHILE,
 )
-from micro_projects.web.numbers import as_typed, within_reach
+from micro_projects.web.converters import as_typed, within_reach
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """Kinds that belong to no subject and that checks rest on."""

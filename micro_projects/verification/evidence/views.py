@@ -11,9 +11,9 @@ from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.blueprint import bp
 from micro_projects.verification.evidence.queries import Head, Scope
 from micro_projects.web.access import allow
+from micro_projects.web.concurrency_limit import Seated
+from micro_projects.web.converters import whole
 from micro_projects.web.downloads import save_as
-from micro_projects.web.numbers import whole
-from micro_projects.web.seats import Seated
 
 
 @bp.get("/evidence/<code>.zip")

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from micro_projects.kernel.one_thread import made_once, parsing
+from micro_projects.kernel.thread_safety import made_once, parsing
 
 ROOT = "micro_projects"
 PACKAGE = Path(__file__).resolve().parents[2]

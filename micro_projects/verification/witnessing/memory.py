@@ -14,7 +14,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.tlog import checkpoint, cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.verification.verifying import handovers
@@ -133,4 +133,4 @@ def _trust(log: Log, keys: list[note.Verifier]) -> None:
 
 
 def _write(path: Path, text: str, mode: int = 0o644) -> None:
-    kept_file.keep(path, text.encode(), mode)
+    atomic_file.keep(path, text.encode(), mode)

@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.voting.rounds.receipts import Receipt
-from micro_projects.web.handed import LIFE, hand, handed
+from micro_projects.web.secret_flash import LIFE, hand, handed
 
 
 class Kept(NamedTuple):

@@ -15,7 +15,7 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.voting.codes import keys as code_keys
-from micro_projects.voting.codes import letters as code_letters
+from micro_projects.voting.codes import notifications as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
@@ -23,7 +23,7 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import casting, households, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 OPENED = N_("%(round)s的投票点：%(venue)s，从%(starts)s开到%(ends)s。带身份证来，当场投票。")
 CLOSED = N_("%(round)s的投票点（%(venue)s）提前关闭，开到%(ends)s为止。")

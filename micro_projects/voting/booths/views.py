@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import Response, redirect, render_template, request, url_for
 
-from micro_projects.kernel.domain import readable
+from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
@@ -27,13 +27,13 @@ from micro_projects.voting.rounds import enrolment, pages, queries
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
-from micro_projects.web.acting import act, me, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.handed import by_browser, hand, handed
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.pdf.render import drawn_code
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import ZONE
-from micro_projects.web.typesetting import drawn_code
+from micro_projects.web.secret_flash import by_browser, hand, handed
+from micro_projects.web.transactions import act, me, now
 
 
 @bp.get("/rounds/<code>/booths")

@@ -7,9 +7,9 @@ from datetime import datetime
 
 from sqlalchemy import func, select, update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
+from micro_projects.db import bulk
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
@@ -17,7 +17,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes import keys as code_keys
-from micro_projects.voting.codes import letters as code_letters
+from micro_projects.voting.codes import notifications as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
@@ -28,7 +28,7 @@ from micro_projects.voting.rounds import casting, households, receipts
 from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 VISITOR = Actor(None, "持码的居民")  # zh only
 """Whoever has a code: nobody signed in, and nobody that the journal could name."""

@@ -12,7 +12,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift, CodeRun, VotingCode

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 
 _LETTER = b"letter\x00"
 _BYTES = 32
@@ -29,7 +29,7 @@ def make() -> None:
     path = _path()
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        kept_file.keep(path, os.urandom(_BYTES))
+        atomic_file.keep(path, os.urandom(_BYTES))
 
 
 def letter(code: str) -> bytes | None:

@@ -15,7 +15,7 @@ from micro_projects.voting.codes.forms import FindVoter
 from micro_projects.voting.codes.queries import Voter
 from micro_projects.voting.rounds import pages, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.refusals import words
+from micro_projects.web.errors import words
 
 
 def finding(

@@ -11,18 +11,18 @@ from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import base32
-from micro_projects.kernel.domain import readable
+from micro_projects.kernel.hostnames import readable
 from micro_projects.voting.codes.queries import Recipient
 from micro_projects.voting.codes.rules import LETTER_GROUP
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import paper
+from micro_projects.web.concurrency_limit import seat
 from micro_projects.web.downloads import save_as
-from micro_projects.web.language import binding
-from micro_projects.web.seats import seat
-from micro_projects.web.show import last_minute, moment
-from micro_projects.web.typesetting import drawn_code, typeset
+from micro_projects.web.formatting import last_minute, moment
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.render import drawn_code, typeset
 
 ADDRESS = "/vote"
 """Short, because it is typed from paper."""
@@ -102,7 +102,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
         _("您选了什么会加密封存，截止以后才开启，开启以后也对不上是谁的。工作人员不会打电话问您要这个码。"),
     ]
     return {
-        **paper.frame(_("请您投票"), place.name, round_.code),
+        **documents.frame(_("请您投票"), place.name, round_.code),
         "to": _("%(name)s 居民：", name="{name}"),
         "lead": _(
             "%(place)s%(title)s：有一笔%(budget)s的钱，办哪些事由居民来定。您在名册上，请您投票。",

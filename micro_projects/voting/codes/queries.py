@@ -26,9 +26,9 @@ from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another, built_once
 from micro_projects.tables.kinds import compact
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules

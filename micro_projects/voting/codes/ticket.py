@@ -13,7 +13,7 @@ from flask import Response, current_app, request
 from itsdangerous import BadSignature, URLSafeSerializer
 
 from micro_projects.voting.codes.rules import TICKET_LIFE, Kind, Proof
-from micro_projects.web.leaving import last_leaving
+from micro_projects.web.logout_marker import last_leaving
 
 COOKIE = "ballot-ticket"
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
+from micro_projects.db import bulk
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -7,11 +7,11 @@ from datetime import datetime
 from sqlalchemy import Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper.models import PaperFinish, PaperRun, PaperStub
 from micro_projects.voting.reconciliation.models import RoundDifference

@@ -12,9 +12,9 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, add_working_days
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal
-from micro_projects.statements import built_once
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.models import PaperEntry, PaperPass, PaperSerial, PaperSettlement
 from micro_projects.voting.rounds import queries

@@ -12,11 +12,11 @@ from dataclasses import replace
 from datetime import date, time, timedelta
 
 from micro_projects.kernel import text
-from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Kind, Read, Table, kinds, read, read_workbook
 from micro_projects.tables.columns import Written, Wrong
 from micro_projects.tables.reading import TOO_MANY_ROWS
+from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
 from micro_projects.tables.spreadsheet import MEMBERS, SMALL, TOO_MUCH, UNPACKED
 from micro_projects.tables.workbook import Value

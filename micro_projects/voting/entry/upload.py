@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refusal, Refused
+from micro_projects.tables.rows import Fault, Row
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.entry import table as paper_table
 from micro_projects.voting.paper import marks as paper_marks
@@ -17,9 +17,9 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper.marks import Marks
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.refusals import words
-from micro_projects.web.tables import Shown, shown
-from micro_projects.web.tables import fault as fault_said
+from micro_projects.web.errors import words
+from micro_projects.web.import_feedback import Shown, shown
+from micro_projects.web.import_feedback import fault as fault_said
 
 _TWICE = N_("票号和第%(other)d行重复。")
 

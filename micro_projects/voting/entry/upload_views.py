@@ -17,11 +17,11 @@ from micro_projects.voting.paper.forms import ConfirmForm, UploadForm
 from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.paper.rules import BY_KEY, INVALID
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import seats, tables
+from micro_projects.web import concurrency_limit, import_feedback
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
 from micro_projects.web.downloads import save_as
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
+from micro_projects.web.transactions import act, me
 
 MOST_FAULTS = 500
 """How many bad lines a page shows."""
@@ -52,14 +52,14 @@ def paper_upload_check(code: str) -> Any:
     if "token" not in request.form and not form.validate():
         return _upload(round_, form, None), 422
     data, file = pending_files.brought(form.file, f"{_purpose(round_)}:file")
-    said = tables.told(paper_table.BALLOTS)
+    said = import_feedback.told(paper_table.BALLOTS)
     try:
-        with seats.seat():
+        with concurrency_limit.seat():
             checked = paper_upload.check(round_, me().id, data, said)
     except Refused as refused:
-        asked = tables.asked(paper_table.BALLOTS, refused, said)
+        asked = import_feedback.asked(paper_table.BALLOTS, refused, said)
         return _upload(round_, form, refused, asked, file), refused.refusal.status
-    faults = [tables.fault(fault) for fault in checked.faults]
+    faults = [import_feedback.fault(fault) for fault in checked.faults]
     token = pending_files.keep(checked.kept(), _purpose(round_)) if checked.good else ""
     shown = page(
         "paper_upload_check.html",
@@ -95,7 +95,7 @@ def _upload(
     round_: Round,
     form: UploadForm,
     refused: Refused | None,
-    asked: tables.Asked | None = None,
+    asked: import_feedback.Asked | None = None,
     file: str = "",
 ) -> Any:
     return page(

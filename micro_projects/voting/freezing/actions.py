@@ -8,7 +8,6 @@ from datetime import datetime, timedelta
 from operator import attrgetter
 from typing import Any
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import together
@@ -18,12 +17,13 @@ from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
+from micro_projects.db import bulk
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.disclosing import disclose, disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
@@ -33,13 +33,13 @@ from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_o
 from micro_projects.voting.freezing.queries import Candidate
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
-from micro_projects.voting.rounds import enrolment, letters, queries, record_content, rules, telling
+from micro_projects.voting.rounds import enrolment, notifications, queries, record_content, rules, telling
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 FROZEN = N_(
     "%(place)s%(year)d年第%(number)d轮居民投票已定：%(projects)d个项目，预算%(budget)s，名册%(roll)d人，"
@@ -95,7 +95,7 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
         take_each([p for p in ready if p.state == "on_ballot"], "not_fund", by=by, at=now, holder=rules.COUNT)
         take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now, no_money=True)
         for proposal in ready:
-            letters.no_money(proposal, now, some_left=bool(left))
+            notifications.no_money(proposal, now, some_left=bool(left))
     if freezing_queries.is_not_repeated(held[-1]):  # these came later: their own entries tell of them
         return
     words = say(TOO_LITTLE, round=held[-1].code, left=left) if left else say(NO_MONEY, round=held[-1].code)
@@ -174,7 +174,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
     )
     calls.emit("round_frozen", "round", round_, by, now)
     with together():
-        letters.on_ballot(ready, round_, now)
+        notifications.on_ballot(ready, round_, now)
     disclose(
         "round.frozen",
         _sentence(round_, place, cycle.year, len(lines)),
@@ -201,10 +201,10 @@ def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime, *, no_list
         excluded = [c.proposal for c in held if c.standing.excluded]
         take_each(excluded, "defer", by=by, at=now, excluded=True, **facts)
         for late in held:
-            letters.deferred(late.proposal, late.standing, now, no_list=no_list)
+            notifications.deferred(late.proposal, late.standing, now, no_list=no_list)
         take_each(out, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in out:
-            letters.excluded(proposal, now)
+            notifications.excluded(proposal, now)
     if out:
         disclose_not_voted_again(out, now, excluded=True)
 

@@ -12,7 +12,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack_rules import fits
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds import rules

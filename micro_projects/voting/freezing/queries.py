@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment, any_of
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import entries_of
@@ -22,7 +23,6 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.due_queries import told
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
-from micro_projects.statements import another, built_once
 from micro_projects.voting.freezing.facts import most_for_one
 from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds import queries
@@ -36,7 +36,7 @@ from micro_projects.voting.rounds.rules import (
     Standing,
     repeat_by,
 )
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class CycleDue(NamedTuple):

@@ -10,7 +10,7 @@ from sqlalchemy import func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.rounds.models import Allocation, Round, RoundProject
 
 CHECK = "5 groups"

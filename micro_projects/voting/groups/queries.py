@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from sqlalchemy import ColumnElement, Select, and_, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import another, built_once
 from micro_projects.voting.groups.models import ExclusiveGroup, ExclusiveMember
 from micro_projects.voting.groups.rules import NO_GROUP
 from micro_projects.voting.rounds.models import Round

@@ -15,9 +15,9 @@ from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups.forms import GroupForm
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import act, me
 
 
 @bp.get("/c/<place>/<int:year>/groups")

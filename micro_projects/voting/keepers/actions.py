@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.voting.keepers import files as keeper_files
-from micro_projects.voting.keepers import letters as keeper_letters
+from micro_projects.voting.keepers import notifications as keeper_letters
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers import rules
 from micro_projects.voting.keepers import words as keeper_words

@@ -8,7 +8,7 @@ from sqlalchemy import select
 
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.models import KeyShare, KeySplit
 from micro_projects.voting.rounds import keys as round_keys

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from nacl.public import PrivateKey
 
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.keepers.rules import SEATS
@@ -38,7 +38,7 @@ def waiting(code: str, seat: str) -> Share:
 
 def forget(code: str, seat: str) -> None:
     """The keeper has it on paper: it goes."""
-    kept_file.shred(round_keys.path(code, f"{seat}.{WAITING}"))
+    atomic_file.shred(round_keys.path(code, f"{seat}.{WAITING}"))
 
 
 def give_up(code: str) -> None:
@@ -64,13 +64,13 @@ def restore(code: str, seats: list[str], public_key: bytes) -> None:
         key = PrivateKey(keeper_words.combine(shares[: keeper_words.NEEDED]))
         if bytes(key.public_key) != public_key:
             raise ValueError("the shares make another round's key")
-        kept_file.keep(round_keys.path(code), key.encode())
+        atomic_file.keep(round_keys.path(code), key.encode())
     for seat in SEATS:
-        kept_file.shred(round_keys.path(code, f"{seat}.{RETURNED}"))
+        atomic_file.shred(round_keys.path(code, f"{seat}.{RETURNED}"))
 
 
 def _keep(code: str, seat: str, what: str, share: Share) -> None:
-    kept_file.keep(
+    atomic_file.keep(
         round_keys.path(code, f"{seat}.{what}"), " ".join(keeper_words.words(share)).encode("ascii")
     )
 

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
 from micro_projects.voting.keepers import actions
 from micro_projects.voting.keepers import queries as keeper_queries

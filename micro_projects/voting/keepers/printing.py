@@ -13,9 +13,9 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import paper
-from micro_projects.web.paper import Document
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
 
 ACROSS = 3
 SECRET = N_("请锁好。截止以前不要给任何人看，不要拍照，也不要存进电脑或手机。")
@@ -39,15 +39,15 @@ def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
         round_.code,
         now,
         [
-            paper.lead(
+            documents.lead(
                 _(
                     "这是%(round)s开票钥匙三份中的一份。任意两份合起来才能开票，单独一份什么也打不开。",
                     round=pages.title_of(round_),
                 )
             ),
-            paper.table("", columns, rows),
-            paper.numbered([_(SECRET), _(WHAT_THEN, closes=closes), _(WHEN_LOST)]),
-            paper.facts([(_("投票轮次"), round_.code), (_("席位"), _(keeper_rules.SEATS[seat]))]),
+            documents.table("", columns, rows),
+            documents.numbered([_(SECRET), _(WHAT_THEN, closes=closes), _(WHEN_LOST)]),
+            documents.facts([(_("投票轮次"), round_.code), (_("席位"), _(keeper_rules.SEATS[seat]))]),
         ],
     )
 

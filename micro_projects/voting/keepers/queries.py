@@ -12,9 +12,9 @@ from sqlalchemy import ColumnElement, Select, func, select, union
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.statements import built_once
 from micro_projects.voting.keepers.models import KeyShare, KeySplit
 from micro_projects.voting.keepers.rules import ROLES, SEATS
 from micro_projects.voting.keepers.words import NEEDED, SHARES

@@ -17,11 +17,11 @@ from micro_projects.voting.keepers.forms import ConfirmForm, ReturnForm
 from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import paper
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import words
+from micro_projects.web.errors import words
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.pdf import documents
+from micro_projects.web.transactions import act, me, me_or_none, now
 
 
 @bp.get("/rounds/<code>/key")
@@ -71,7 +71,7 @@ def sheet(code: str, seat: str) -> Any:
     round_, by = queries.round_or_404(code), me()
     with act() as at:
         share = keeper_actions.take(by, round_, seat, at)
-    answer = paper.printed(lambda: keeper_printing.sheet(round_, seat, share, at), f"{code}-key")
+    answer = documents.printed(lambda: keeper_printing.sheet(round_, seat, share, at), f"{code}-key")
     answer.headers.pop("ETag", None)
     return ballot_pages.unkept(answer)
 

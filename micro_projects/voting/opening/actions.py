@@ -12,17 +12,17 @@ from typing import Any
 
 from sqlalchemy import delete, select
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import together
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.places import queries as places
+from micro_projects.db import bulk
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.due import pause
+from micro_projects.kernel.jobs import pause
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
@@ -35,7 +35,7 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.rules import differing
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.voting.rounds import letters, queries, record_content, rules
+from micro_projects.voting.rounds import notifications, queries, record_content, rules
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed
 from micro_projects.voting.rounds.models import (
     Allocation,
@@ -205,7 +205,7 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
         for wins in (True, False):
             _resolve(by, [one for one in proposals if funded[one.id] == wins], wins, round_, now)
         if not differing(reconcile_queries.account(round_.id)):  # else once that is proven harmless
-            letters.counted(proposals, round_, now)
+            notifications.counted(proposals, round_, now)
     disclose_step(
         round_,
         "round.counted",
@@ -267,7 +267,7 @@ def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datet
     proposal = db.session.get_one(Proposal, proposal_id)
     who = who_decides(proposal, now)
     _resolve(by, [proposal], funded, round_, now, **who)
-    letters.resolved(proposal, round_, now, **who)
+    notifications.resolved(proposal, round_, now, **who)
 
 
 def _resolve(

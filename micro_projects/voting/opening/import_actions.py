@@ -15,13 +15,13 @@ from unicodedata import is_normalized
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.compat.keywords import renamed
 from micro_projects.extensions import db
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting import Count, Explanation, Project, RoundData, Ties, count, explain
 from micro_projects.voting.counting.figures import decimal
 from micro_projects.voting.counting.file_count import FileCount, count_file
@@ -39,8 +39,8 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.record_content import Content
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
-from micro_projects.web.numbers import whole
-from micro_projects.web.show import ZONE
+from micro_projects.web.converters import whole
+from micro_projects.web.formatting import ZONE
 
 IMPORTED = N_("导入已公布的投票%(title)s：选票%(ballots)d张，项目%(projects)d个，按规则%(rule)s重新计票。")
 _DAY = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(\d{4})")

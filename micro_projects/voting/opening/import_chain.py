@@ -13,9 +13,9 @@ from itertools import islice
 from sqlalchemy import func, select
 
 from micro_projects.community.places.models import Place
+from micro_projects.compat.keywords import renamed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.renamed import renamed
 from micro_projects.voting.counting.file_count import FileCount
 from micro_projects.voting.counting.why.explain import Report
 from micro_projects.voting.opening import actions as count_actions
@@ -25,7 +25,7 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, Tally
 from micro_projects.voting.rounds.record_content import Content
 from micro_projects.web.access import permit
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 LOT = 1000
 """Ballots in one act."""

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.kernel.due import pause
+from micro_projects.kernel.jobs import pause
 from micro_projects.voting.counting.why.explain import Report
 
 

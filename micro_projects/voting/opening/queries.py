@@ -13,7 +13,7 @@ from sqlalchemy import and_, or_, select
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
-from micro_projects.kernel.due import pause
+from micro_projects.kernel.jobs import pause
 from micro_projects.voting.counting import Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.round_data import Ballot, Number
 from micro_projects.voting.counting.ties import TieRule

@@ -13,7 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.voting.entry import queries as paper_entry_queries
-from micro_projects.voting.paper import letters as paper_letters
+from micro_projects.voting.paper import notifications as paper_letters
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries

@@ -13,7 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.paper.models import PaperEntry, PaperRun, PaperSettlement, PaperStub

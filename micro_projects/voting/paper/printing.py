@@ -18,10 +18,10 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round, RoundProject
-from micro_projects.web.language import binding
-from micro_projects.web.seats import seat
-from micro_projects.web.show import last_minute
-from micro_projects.web.typesetting import drawn_code, typeset
+from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.pdf.render import drawn_code, typeset
 
 HOW = {
     "approval": N_("最多选%(most)s项：在要选的项目前面的方框里打勾。"),

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, case, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 from micro_projects.voting.paper.models import PaperEntry, PaperFinish, PaperPass, PaperSettlement, PaperStub
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import Round

@@ -9,8 +9,8 @@ from datetime import datetime
 
 from sqlalchemy import delete, update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor

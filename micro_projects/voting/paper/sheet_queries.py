@@ -13,9 +13,9 @@ from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found
-from micro_projects.statements import another, built_once
 from micro_projects.tables.kinds import compact
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub

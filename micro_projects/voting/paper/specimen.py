@@ -9,10 +9,10 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import printing as paper_printing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import paper
-from micro_projects.web.acting import now
-from micro_projects.web.paper import Document
-from micro_projects.web.show import last_minute, moment
+from micro_projects.web.formatting import last_minute, moment
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
+from micro_projects.web.transactions import now
 
 DAYS = N_("%(rule)s%(opens)s起投票，%(closes)s截止。")
 PUT_OFF = N_("%(rule)s开始时间推迟，最早%(closes)s截止。")
@@ -38,9 +38,9 @@ def specimen(round_: Round) -> Document:
         (_("费用"), "money"),
     ]
     pieces = [
-        paper.lead(_(paper_printing.HOW[round_.form], **facts)),
-        paper.table("", columns, [["□", x.title, x.code, x.cost] for x in lines], by_hand=True),
-        paper.prose(
+        documents.lead(_(paper_printing.HOW[round_.form], **facts)),
+        documents.table("", columns, [["□", x.title, x.code, x.cost] for x in lines], by_hand=True),
+        documents.prose(
             _(
                 PUT_OFF if closes > round_.closes_at else DAYS,
                 rule=_(paper_printing.MORE[round_.form], **facts),
@@ -48,12 +48,12 @@ def specimen(round_: Round) -> Document:
                 closes=last_minute(closes),
             )
         ),
-        paper.prose(
+        documents.prose(
             _(
                 "这是样票，只供先看一看，不能用来投票。正式选票上项目的排列次序每张都不同；投票请上网，或带身份证到社区服务窗口。"
             )
         ),
-        paper.facts(
+        documents.facts(
             [
                 (_("投票轮次"), round_.code),
                 (_("预算"), round_.budget),

@@ -21,12 +21,12 @@ from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.counting.why.could_change import Assignment, Verdict
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.paper import queries as paper_queries
-from micro_projects.voting.reconciliation import letters as reconcile_letters
+from micro_projects.voting.reconciliation import notifications as reconcile_letters
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
 from micro_projects.voting.reconciliation.rules import STEPS, Line, differing, in_question
-from micro_projects.voting.rounds import letters, queries, rules, void_queries
+from micro_projects.voting.rounds import notifications, queries, rules, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.rounds.rules import MACHINE
@@ -224,7 +224,7 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
     disclose_step(round_, "round.proven", _judged(verdict), now, told, **facts)
     if not verdict.could:
         with together():
-            letters.counted(queries.proposals_of(round_.id), round_, now)
+            notifications.counted(queries.proposals_of(round_.id), round_, now)
 
 
 def _judged(verdict: Verdict) -> str:

@@ -9,7 +9,7 @@ from sqlalchemy import and_, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundAccount

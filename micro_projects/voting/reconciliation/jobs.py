@@ -8,13 +8,13 @@ from datetime import datetime
 from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
 from micro_projects.voting.counting.why.could_change import Verdict
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.reconciliation import actions as reconcile_actions
-from micro_projects.voting.reconciliation import letters as reconcile_letters
+from micro_projects.voting.reconciliation import notifications as reconcile_letters
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys, queries

@@ -10,8 +10,8 @@ from sqlalchemy import ColumnElement, Exists, Select, case, exists, func, or_, s
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, take_working_days
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish

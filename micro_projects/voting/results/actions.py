@@ -18,7 +18,7 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.objections.queries import upheld_answer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
@@ -31,14 +31,14 @@ from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.results import files as round_files
-from micro_projects.voting.rounds import enrolment, letters, queries, rules, telling, void_queries
+from micro_projects.voting.rounds import enrolment, notifications, queries, rules, telling, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted, fix_roots, roots
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
 from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
 ADOPTED_BY_OFFICE = N_(
@@ -194,7 +194,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     words, faulty = _put_back(by, round_, now)
     telling.voided(round_, words in (VOIDED, VOIDED_IN_PART), now)
     if until := roll_until(round_):
-        letters.put_roll_right(round_, until, now)
+        notifications.put_roll_right(round_, until, now)
     msgid = WITHOUT_VOTE.get(words, words) if round_.without_vote else words
     told = say(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
     if faulty:
@@ -223,9 +223,9 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
         in_doubt = again > 0 and lacks_money(round_)
         for proposal in proposals:
             if proposal.state == "on_ballot":
-                letters.again(proposal, round_, now, in_doubt=in_doubt)
+                notifications.again(proposal, round_, now, in_doubt=in_doubt)
             elif proposal.id in excluded:
-                letters.excluded(proposal, now)
+                notifications.excluded(proposal, now)
     if not again:
         return VOIDED_FOR_GOOD, faulty
     whole = again + len(faulty) == len(proposals)
@@ -253,7 +253,7 @@ def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
     with together():
         take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in faulty:
-            letters.not_rewritten(proposal, now)
+            notifications.not_rewritten(proposal, now)
 
 
 def lacks_roots(round_: Round) -> bool:

@@ -10,7 +10,7 @@ from typing import Any
 from micro_projects.voting.counting.pabulib.format import DATES, META_KEYS, WHOLE, dates_of
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 _DAY = "%d.%m.%Y"
 _KEPT = frozenset(

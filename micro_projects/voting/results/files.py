@@ -9,10 +9,10 @@ from collections.abc import Sequence
 
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.proposals.proposal.page_queries import decided_by_office
+from micro_projects.tables import rows as csv_file
 from micro_projects.voting.counting import Count
 from micro_projects.voting.counting.pabulib.writer import Cast, write
 from micro_projects.voting.counting.round_json import Record, write_json

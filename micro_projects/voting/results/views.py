@@ -18,10 +18,10 @@ from micro_projects.voting.results import noticed
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web import seats
+from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
-from micro_projects.web.acting import now
 from micro_projects.web.downloads import save_as
+from micro_projects.web.transactions import now
 
 
 @bp.get("/rounds/<code>/result")
@@ -107,7 +107,7 @@ def _with(code: str, part: str) -> Round:
 def _counted_anew(round_: Round, made: Callable[[Round], str], media: str, name: str) -> Response:
     """A file for which the round is counted again: for few at once."""
     round_files.require_records(round_)
-    with seats.seat():
+    with concurrency_limit.seat():
         return _file(made(round_), media, name)
 
 

@@ -12,14 +12,23 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.due import require_due
+from micro_projects.kernel.jobs import require_due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused, found, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers.rules import NOT_KEPT_YET
-from micro_projects.voting.rounds import casting, enrolment, keys, letters, queries, receipts, rules, telling
+from micro_projects.voting.rounds import (
+    casting,
+    enrolment,
+    keys,
+    notifications,
+    queries,
+    receipts,
+    rules,
+    telling,
+)
 from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.lost_days import after_outages
@@ -28,7 +37,7 @@ from micro_projects.voting.rounds.queries import NOBODY, Casting
 from micro_projects.voting.rounds.roots import Roots, still
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。")
 EXTENDED = N_(
@@ -125,7 +134,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         journal.write(by, "round.extend", round_.ref, now, **facts, reason="outage")
         disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=later)
         telling.longer(round_, now)
-        letters.leave_box_shut(round_, now)
+        notifications.leave_box_shut(round_, now)
         return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
         require_due(not keys.is_lost(round_))  # until it is voided, or its key is found
@@ -134,7 +143,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         journal.write(by, "round.extend", round_.ref, now, **facts)
         words = EXTENDED if round_.min_turnout else EXTENDED_FOR_NONE
         disclose_step(round_, "round.extended", words, now, **facts, closes=round_.closes_at)
-        letters.leave_box_shut(round_, now)
+        notifications.leave_box_shut(round_, now)
         return
     journal.move(round_, MACHINE, "close", by=by, at=now, **facts)
     fix_roots(round_, ahead)

@@ -16,10 +16,10 @@ from typing import Any, NamedTuple
 from flask import current_app
 from sqlalchemy import delete, select
 
+from micro_projects.db.query_cache import insert_few
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.refusal import Refused, found
-from micro_projects.statements import insert_few
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.lost_days import require_in_time

@@ -15,9 +15,9 @@ from sqlalchemy import Executable, bindparam, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Account, RollEntry
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.ballot_rules import Terms

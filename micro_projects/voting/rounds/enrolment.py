@@ -9,9 +9,9 @@ from typing import NamedTuple
 
 from sqlalchemy import Text, case, cast, delete, func, literal_column, select
 
-from micro_projects import bulk
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import seen
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.rounds import queries

@@ -16,8 +16,8 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.rules import VOTE_JOINED
+from micro_projects.db.query_cache import another
 from micro_projects.extensions import db
-from micro_projects.statements import another
 from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
 _AT_ONCE = 10_000

@@ -8,7 +8,7 @@ from flask import current_app
 from nacl.public import PrivateKey
 
 from micro_projects.extensions import db
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.voting.keepers.models import KeySplit
 from micro_projects.voting.rounds.models import Round
 
@@ -27,7 +27,7 @@ def make(code: str) -> bytes:
     file = path(code)
     file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     key = PrivateKey.generate()
-    kept_file.keep(file, key.encode())
+    atomic_file.keep(file, key.encode())
     return bytes(key.public_key)
 
 
@@ -44,14 +44,14 @@ def is_kept(code: str) -> bool:
 def destroy(code: str) -> None:
     """Overwrite and remove the private half and any share of it; nothing when they are gone already."""
     for file in sorted(path(code).parent.glob(f"{code}.*")):
-        kept_file.shred(file)
+        atomic_file.shred(file)
 
 
 def note_end(round_: Round) -> None:
     """Keepers' papers outlast the key. So the key folder remembers the roots with which their round ended."""
     if round_.keepers and round_.public_key is not None:
         _end(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        kept_file.keep(_end(round_), _roots(round_))
+        atomic_file.keep(_end(round_), _roots(round_))
 
 
 def is_lost(round_: Round) -> bool:

@@ -12,7 +12,7 @@ from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Casting
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def after_outages(round_: Round, now: datetime) -> datetime | None:

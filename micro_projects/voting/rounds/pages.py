@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import CHANNELS, RUNNING, STATES
-from micro_projects.web.show import ZONE, last_minute, named
+from micro_projects.web.formatting import ZONE, last_minute, named
 
 
 @cache

@@ -24,11 +24,11 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once, in_or_below
 from micro_projects.voting.rounds.casting_queries import (
     HALF_IMPORTED,
     NOBODY,

@@ -10,9 +10,9 @@ from zoneinfo import ZoneInfo
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.cycles import pack_rules
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 from micro_projects.proposals.conditions.rules import CONDITIONS as P10
 
 COUNT = "count"

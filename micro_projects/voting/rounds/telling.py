@@ -14,11 +14,11 @@ from micro_projects.community.delivery.rules import BEGAN as FIRST
 from micro_projects.community.journal.waiting import NOW
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 BEGAN = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到社区窗口投。")
 BEGAN_ON_WEB = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投。")

@@ -19,7 +19,7 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.voting.rounds import households, queries
 from micro_projects.voting.rounds.actions import disclose_step
@@ -29,7 +29,7 @@ from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 REPORTED = N_(
     "审计员抽查%(round)s的名册登记：%(population)d人登记投过票，公开抽签问了其中%(asked)d人，%(confirmed)d人确认是本人投的，"

@@ -10,11 +10,11 @@ from sqlalchemy import func, select
 
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import RollMark, RoundMember
 from micro_projects.voting.samples.models import MarkAsked, MarkSample

@@ -16,12 +16,12 @@ from micro_projects.voting.rounds import pages
 from micro_projects.voting.simulation import pages as simulation_pages
 from micro_projects.voting.simulation import running as simulation
 from micro_projects.voting.simulation.forms import SimulationForm
-from micro_projects.web import seats
+from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
 from micro_projects.web.downloads import save_as
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import named
+from micro_projects.web.errors import lines
+from micro_projects.web.formatting import named
+from micro_projects.web.transactions import act, me
 
 
 @bp.get("/c/<place>/<int:year>/simulation")
@@ -65,7 +65,7 @@ def simulation_sample(place: str, year: int) -> Response:
 def _counted(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.Compared, str]:
     """The comparison and what it is of, outside any transaction that writes."""
     sent = form.file.data
-    with seats.seat():
+    with concurrency_limit.seat():
         if sent and sent.filename:
             data = sent.stream.read(simulation.LARGEST + 1)
             require(len(data) <= simulation.LARGEST, simulation.TOO_BIG)

@@ -17,7 +17,7 @@ from babel.messages.pofile import read_po
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from micro_projects.kernel.money import Money
-from micro_projects.web.language import in_english
+from micro_projects.web.i18n.locale import in_english
 from tests.browser.gallery.samples import samples
 
 ROOT = Path(__file__).resolve().parents[3]

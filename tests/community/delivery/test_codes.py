@@ -20,7 +20,7 @@ from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 

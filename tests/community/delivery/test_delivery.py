@@ -6,25 +6,25 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery import actions, adapters, paper_queries, rules, sending
 from micro_projects.community.delivery.models import Announcement, Dispatch
 from micro_projects.community.letters import actions as inbox
-from micro_projects.community.letters import answers
+from micro_projects.community.letters import hooks
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
-from micro_projects.deliberation.council.letters import CALLED
+from micro_projects.deliberation.council.notifications import CALLED
 from micro_projects.demo.founding import OTHER
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions as rounds
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support import voids
 from support.founded import PASSWORD
 from support.people import People
@@ -229,7 +229,7 @@ def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, 
     with act() as at:
         for one in followed:
             inbox.let_follow([story.actor("resident30").id], one.ref, at)
-            answers.moved(one, "screen_in", at)
+            hooks.moved(one, "screen_in", at)
     sent(story.app, clock, timedelta(days=1))
     (text,) = [mail.get_content() for mail in provider.mails]
     for one in followed:

@@ -9,7 +9,6 @@ from types import SimpleNamespace
 import pytest
 
 from makers.council import Council
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery import adapters, rules, sending
 from micro_projects.community.delivery.models import DeliveryChoice, Dispatch
 from micro_projects.community.letters import actions as inbox
@@ -20,21 +19,22 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.roll import resident_actions
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
-from micro_projects.deliberation.council.letters import MOVED
+from micro_projects.deliberation.council.notifications import MOVED
 from micro_projects.deliberation.council.seats import actions as seats
-from micro_projects.deliberation.discussion import letters as discussion
+from micro_projects.deliberation.discussion import notifications as discussion
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.neighbourhood.exchange import letters as needs
-from micro_projects.neighbourhood.mediation import letters as mediation
-from micro_projects.proposals.proposal import letters as proposals
-from micro_projects.voting.codes import letters as codes
-from micro_projects.voting.keepers import letters as keepers
-from micro_projects.voting.paper import letters as paper
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.neighbourhood.exchange import notifications as needs
+from micro_projects.neighbourhood.mediation import notifications as mediation
+from micro_projects.proposals.proposal import notifications as proposals
+from micro_projects.server.scheduler import tick
+from micro_projects.voting.codes import notifications as codes
+from micro_projects.voting.keepers import notifications as keepers
+from micro_projects.voting.paper import notifications as paper
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.voting import Story
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

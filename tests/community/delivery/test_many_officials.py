@@ -15,7 +15,7 @@ from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 MANY = 505

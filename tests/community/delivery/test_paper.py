@@ -9,7 +9,6 @@ import pytest
 from pypdf import PdfReader
 from sqlalchemy import update
 
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.people import actions as people
@@ -17,7 +16,8 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.voting import Story
 

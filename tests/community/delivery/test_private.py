@@ -8,11 +8,11 @@ from types import SimpleNamespace
 import pytest
 from community.delivery.test_delivery import choose, sent
 
-from micro_projects.deliberation.conduct import letters as conduct
-from micro_projects.neighbourhood import letters as matters
-from micro_projects.neighbourhood.exchange import letters as needs
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.deliberation.conduct import notifications as conduct
+from micro_projects.neighbourhood.exchange import notifications as needs
+from micro_projects.neighbourhood.service_requests import notifications as matters
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.voting import Story
 

@@ -13,14 +13,14 @@ from aiosmtpd.controller import Controller
 
 from makers import counter
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery import actions, adapters, checks, queries, sending, views
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.server.scheduler import tick
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.proxy import certified
 
 pytestmark = pytest.mark.founded

@@ -18,8 +18,8 @@ from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.redactions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.voting import Story
 

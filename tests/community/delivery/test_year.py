@@ -8,7 +8,6 @@ from datetime import datetime, timedelta
 import pytest
 
 from makers.oversight import Watched
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery import actions, adapters, rules, sending
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
@@ -18,8 +17,9 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.conditions.queries import freeze_by
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.voting import CONDITIONS, Story
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

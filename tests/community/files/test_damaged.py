@@ -9,9 +9,9 @@ import pytest
 from click.testing import CliRunner
 from PIL import Image
 
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from micro_projects.community.files import actions, preparing, rules, storage
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import ballot
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

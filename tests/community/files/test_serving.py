@@ -13,8 +13,8 @@ from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.community.files.preparing import prepare
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
 from micro_projects.web.forms import Form
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 from support.terms import leaves

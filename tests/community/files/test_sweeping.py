@@ -11,15 +11,15 @@ from io import BytesIO
 import pytest
 
 from makers.pictures import PDF
-from micro_projects.clockwork import tick
 from micro_projects.community.files import actions, jobs, queries, storage
 from micro_projects.community.files.preparing import prepare
 from micro_projects.community.journal.models import DueWork
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
-from micro_projects.kernel.due import Due
-from micro_projects.web.acting import act
+from micro_projects.kernel.jobs import Due
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 import pytest
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters import actions, answers, queries
+from micro_projects.community.letters import actions, hooks, queries
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
@@ -161,7 +161,7 @@ def test_a_notice_reaches_followers_once(founded, clock, subject):
         actions.let_follow([person, None], subject, now)
         notice = type("N", (), {"code": "FT-LH-2026-007-E1", "kind": "E1"})
         calls.emit("disclosed", "project", subject, "notice.E1", say("x"), now)
-        answers.on_notice(notice, [subject], now)
+        hooks.on_notice(notice, [subject], now)
     assert queries.unread(person) == 1
 
 

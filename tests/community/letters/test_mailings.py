@@ -7,15 +7,15 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import func, select
 
-from micro_projects import migrating
-from micro_projects.clockwork import tick
 from micro_projects.community.letters import actions, rules
 from micro_projects.community.letters.models import Letter, Mailing
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.ops import migrations
+from micro_projects.server.scheduler import tick
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
@@ -88,5 +88,5 @@ def test_going_back_a_release_nobody_misses_theirs(inside, everybody, database_u
         write(everybody[:1], now)
     db.session.rollback()
     stamp(database_url)
-    migrating.downgrade(db.engine, "0031")
+    migrations.downgrade(db.engine, "0031")
     assert letters() == (everybody, 1)

@@ -16,7 +16,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.roll.actions import open_resident_account, remove_from_roll
 from micro_projects.community.people.sign_in import two_step_actions, two_step_rules
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [

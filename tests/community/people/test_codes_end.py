@@ -9,12 +9,11 @@ from sqlalchemy import select
 
 from makers import counter
 from makers.counter import NAME, NEW_PHONE, NUMBER, PHONE
-from micro_projects.clockwork import tick
 from micro_projects.community.delivery.sending import send_due
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import actions as activating
-from micro_projects.community.people.activation.letters import (
+from micro_projects.community.people.activation.notifications import (
     CHANGE_PASSWORD,
     NEEDS_CODE,
     NEEDS_WAY_IN,
@@ -27,7 +26,8 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.sign_in import two_step_actions, two_step_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.terms import leaves, takes_office
 

@@ -13,7 +13,7 @@ from micro_projects.community.people import commands, office_queries, queries
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.community.places import commands as place_commands
 from micro_projects.extensions import db
-from micro_projects.web.acting import now
+from micro_projects.web.transactions import now
 
 pytestmark = pytest.mark.founded
 
@@ -175,7 +175,7 @@ def test_no_password_is_printed_for_who_keeps_their_account(app, founded, tmp_pa
 def test_people_without_a_password_are_given_slips(app, founded, tmp_path, client):
     from micro_projects.community.people import actions
     from micro_projects.kernel.actor import CLOCK_ACTOR
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     with app.app_context(), act() as at:
         known = actions.add_person(CLOCK_ACTOR, "何一", at, national_id="NEW0000001").id

@@ -10,7 +10,7 @@ from micro_projects.community.people import actions
 from micro_projects.community.people.identity import person_for, recognised
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 
@@ -89,7 +89,7 @@ def test_who_was_registered_twice_is_named_and_joined(inside, founded, clock):
 def test_what_doctor_says_of_somebody_registered_three_times_runs_as_it_stands(inside, code):
     from click.testing import CliRunner
 
-    from micro_projects.commands import cli
+    from micro_projects.cli.main import cli
     from micro_projects.community.people import checks, commands
 
     with act() as at:

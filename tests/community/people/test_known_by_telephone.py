@@ -15,7 +15,7 @@ from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.community.people.roll.chain import AT_ONCE
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LINE = f"{NAME},{NUMBER},{PHONE},3-101"

@@ -25,7 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import desk_reading
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted

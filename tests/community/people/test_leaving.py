@@ -12,7 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.demo.founding import Founded
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]

@@ -8,7 +8,7 @@ from makers.visits import Visits
 from micro_projects.community.people.requests import actions, rules
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -10,13 +10,13 @@ from flask import Flask
 
 from makers import counter
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.models import Account, Person, PersonKey, RollEntry
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

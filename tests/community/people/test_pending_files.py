@@ -12,7 +12,7 @@ from micro_projects.community.people import pending_files, queries
 from micro_projects.community.people.roll import carrying, chain
 from micro_projects.extensions import db
 from micro_projects.kernel import shared_folder
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

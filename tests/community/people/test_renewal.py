@@ -19,7 +19,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 YANG = RollLine(3, "杨军", "999999196903077224", "13867962541", "2栋0102", None, "50_64", "female")
 FAN = RollLine(4, "范飞怡", "999999198601155003", "", "3栋0103", None, "35_49", "female")

@@ -8,7 +8,6 @@ from datetime import timedelta
 import pytest
 
 from makers import counter
-from micro_projects.clockwork import tick
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
@@ -18,9 +17,10 @@ from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits.flags.queries import same_origin
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded

@@ -6,7 +6,6 @@ import pytest
 from sqlalchemy import func, select
 
 from makers import counter
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
@@ -15,7 +14,8 @@ from micro_projects.community.people.roll.models import RollClue
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 

@@ -7,11 +7,11 @@ import pytest
 from makers import counter
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.sign_in.sessions import SignedIn
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import unmask_actions
 from micro_projects.supervision.audits.rules import NOT_INDEPENDENT
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 AUDIT = {

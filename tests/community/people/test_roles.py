@@ -14,7 +14,7 @@ from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.text import public_name
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -151,7 +151,7 @@ def test_somebody_on_the_roll_gets_an_office_and_stays_one_person(client, app, f
     from micro_projects.community.people import actions, queries
     from micro_projects.extensions import db
     from micro_projects.kernel.actor import CLOCK_ACTOR
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     with app.app_context(), act() as at:
         person = actions.add_person(CLOCK_ACTOR, "何在册", at, national_id="NEW0000001").id

@@ -9,7 +9,7 @@ import pytest
 
 from micro_projects import tables
 from micro_projects.community.people.roll import rules as roll_rules
-from micro_projects.kernel import csv_file
+from micro_projects.tables import rows
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -120,14 +120,14 @@ def test_every_bad_line_is_named_and_nothing_is_done(client, app, founded):
 def test_somebody_under_age_is_not_put_on_the_roll():
     from datetime import date
 
-    row = csv_file.Row(2, {"name": "小明", "national_id": "11010120100307003X", "household": "1"})
+    row = rows.Row(2, {"name": "小明", "national_id": "11010120100307003X", "household": "1"})
     number = next(
         f"1101012010030700{n}{check}"
         for n in range(10)
         for check in "0123456789X"
         if not roll_rules._of_resident(f"1101012010030700{n}{check}", date(2060, 1, 1))
     )
-    row = csv_file.Row(2, {**row.cells, "national_id": number})
+    row = rows.Row(2, {**row.cells, "national_id": number})
     assert not roll_rules.read([row], {}, date(2028, 3, 7))[1]
     assert [f.why for f in roll_rules.read([row], {}, date(2028, 3, 6))[1]] == [roll_rules.UNDER_AGE]
 
@@ -221,7 +221,7 @@ def test_a_resident_without_an_account_gets_one_at_the_counter(client, app, foun
 def test_a_worker_resets_no_officials_password(client, app, founded, clock):
     from micro_projects.community.people import actions, queries
     from micro_projects.kernel.refusal import Refused
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     with app.test_request_context():
         worker, admin = founded.actor("worker1", clock.now()), founded.actor("admin", clock.now())

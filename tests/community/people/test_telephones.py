@@ -14,7 +14,7 @@ from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.people.roll import clues
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -14,7 +14,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.rules import ATTEMPTS
 from micro_projects.community.people.sign_in import two_step_rules as rules
 from micro_projects.kernel.clock import KeptClock, SystemClock, clock_from
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import photo
 from support.founded import PASSWORD
 

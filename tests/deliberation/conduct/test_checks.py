@@ -10,7 +10,7 @@ from micro_projects.deliberation.conduct import checks, review_actions
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

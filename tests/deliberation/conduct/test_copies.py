@@ -17,7 +17,7 @@ from micro_projects.deliberation.viewpoints.arguments import actions as argument
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WORDS = "三号楼的老刘是个骗子。"

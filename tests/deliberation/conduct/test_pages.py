@@ -20,9 +20,9 @@ from micro_projects.deliberation.discussion import council_actions
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted

@@ -13,12 +13,11 @@ from sqlalchemy.exc import DatabaseError
 from makers import holidays, outages
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.conduct import desk, letters, queries, rules
+from micro_projects.deliberation.conduct import desk, notifications, queries, rules
 from micro_projects.deliberation.conduct import review_actions as actions
 from micro_projects.deliberation.conduct import review_queries as reviews
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview
@@ -29,8 +28,9 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 BAD = "他家电话82000000，大家去骂他。"
@@ -108,8 +108,8 @@ def test_who_may_report(story: Story) -> None:
     refused(
         "already_decided", lambda now: actions.report(story.as_("resident10"), words, "insult", "骂", now)
     )
-    assert told(other.id, letters.KEPT) == 1
-    assert told(author.id, letters.HIDDEN) == 0
+    assert told(other.id, notifications.KEPT) == 1
+    assert told(author.id, notifications.HIDDEN) == 0
     assert disclosed("conduct.hidden") == []
     story.clock.forward(timedelta(minutes=11))
     comment = db.session.get_one(Comment, words.said_id)
@@ -191,8 +191,8 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     assert "写了别人的电话。" in entry
     assert "82000000" not in entry
     assert author.name not in entry
-    assert told(author.id, letters.HIDDEN) == 1
-    assert told(story.as_("resident08").id, letters.HID) == 1
+    assert told(author.id, notifications.HIDDEN) == 1
+    assert told(story.as_("resident08").id, notifications.HID) == 1
     refused("already_hidden", lambda now: actions.report(story.as_("resident10"), words, "insult", "骂", now))
     with act() as now:
         actions.appeal(author, review, "电话是我自己的。", now)
@@ -202,7 +202,7 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     with act() as now:
         actions.decide_appeal(story.as_("affairs"), review, True, "是本人的电话。", now)
     assert queries.hidden("comment", [words.said_id]) == {}
-    assert told(author.id, letters.RESTORED) == 1
+    assert told(author.id, notifications.RESTORED) == 1
     assert "82000000" not in disclosed("conduct.appeal_decided")[0]
 
 
@@ -256,7 +256,7 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     tick(story.app)
     db.session.rollback()
     assert (review.state, review.due_at > story.now) == ("hidden", True)
-    assert told(story.as_("resident05").id, letters.LONGER) == 1
+    assert told(story.as_("resident05").id, notifications.LONGER) == 1
     page = Visits(story.app, story.clock).sees("", f"/words/reviews/{review.token}")
     day = (review.due_at - timedelta(seconds=1)).astimezone(ZONE)
     assert re.search(rf"写的人可以在[^前]*{day.month}月{day.day}日", page)
@@ -274,8 +274,8 @@ def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story: Story) 
     tick(story.app)
     db.session.rollback()
     assert (review.state, review.due_at > first) == ("hidden", True)
-    assert told(story.as_("resident05").id, letters.LONGER) == 0
-    assert told(story.as_("resident05").id, letters.LONGER_BY_HOLIDAYS) == 1
+    assert told(story.as_("resident05").id, notifications.LONGER) == 0
+    assert told(story.as_("resident05").id, notifications.LONGER_BY_HOLIDAYS) == 1
 
 
 def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) -> None:
@@ -296,7 +296,7 @@ def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) ->
     assert seen == ["moderator", "affairs", "officer", "district"]
     assert len(disclosed("conduct.overdue")) == 4
     assert reviews.by_id(review_id).state == "open"  # the clock decides nothing
-    assert told(story.as_("affairs").id, letters.OVERDUE) == 1
+    assert told(story.as_("affairs").id, notifications.OVERDUE) == 1
     hidden(story, reviews.by_id(review_id), "district")
 
 
@@ -423,7 +423,7 @@ def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Stor
             story.as_("resident05"), proposal, comment, f"{BAD}召集人也不管。", now, correcting=False
         )
     assert review.office == "affairs"
-    assert told(story.as_("affairs").id, letters.REPORTED) == 1
+    assert told(story.as_("affairs").id, notifications.REPORTED) == 1
     assert hidden(story, review, "affairs").state == "hidden"
 
 

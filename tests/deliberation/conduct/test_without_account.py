@@ -11,7 +11,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.discussion.comments import actions as comments
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

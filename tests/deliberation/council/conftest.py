@@ -8,9 +8,9 @@ import pytest
 
 from makers.council import Council, Waiting
 from micro_projects.community.journal import actions as journal
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.kept import kept
 
 if TYPE_CHECKING:

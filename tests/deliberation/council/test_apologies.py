@@ -12,7 +12,7 @@ from makers.council import Council, Waiting
 from makers.counter import fresh, give
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.apologies import queries as apology_queries
 from micro_projects.deliberation.council.convening import moving
@@ -20,8 +20,8 @@ from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -95,7 +95,7 @@ def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) 
     assert (session.starts_at, session.venue) == (later.replace(second=0, microsecond=0), "一楼大厅")
     assert [(i.number, i.text_zh, i.paper_hash) for i in council.hall.items] == papers
     assert council.hall.excused == set()  # they were for another day
-    told = select(Letter.person_id).where(Letter.msgid == letters.MOVED)
+    told = select(Letter.person_id).where(Letter.msgid == notifications.MOVED)
     assert len(set(db.session.scalars(told))) == 21
     assert [e.kind for e in log.entries_of(session.ref)].count("session.called") == 2
     sign_due(council.app)

@@ -8,7 +8,7 @@ from makers.council import Council, Waiting
 from makers.visits import Visits
 from micro_projects.deliberation.council.minutes import actions
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.terms import leaves, takes_office
 

@@ -13,7 +13,7 @@ from sqlalchemy import select, text
 from makers.council import Council, Waiting
 from makers.pressing import Person
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.council import checks, desk, letters
+from micro_projects.deliberation.council import checks, desk, notifications
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
@@ -25,11 +25,11 @@ from micro_projects.deliberation.council.seats import checks as seat_checks
 from micro_projects.deliberation.council.sessions import actions as session_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -228,7 +228,7 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council,
         council.tick()
     with refused("not_third"):
         council.convene("楼道", third=True)
-    led_to = set(db.session.scalars(select(Letter.url).where(Letter.msgid == letters.THIRD)))
+    led_to = set(db.session.scalars(select(Letter.url).where(Letter.msgid == notifications.THIRD)))
     assert led_to == {"/c/FT-LH/sessions/new?committee=1"}
     at = f"{council.now.astimezone(ZONE) + timedelta(days=5):%Y-%m-%dT%H:%M}"
     typed = {"starts_at": at, "venue": "二楼", "topics": "楼道", "third": "y"}

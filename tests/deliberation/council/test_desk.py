@@ -8,7 +8,7 @@ import pytest
 from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.kernel.actor import Holding
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.founded import PASSWORD
 

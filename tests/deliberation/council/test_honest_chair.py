@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.recusals import actions as recusal_acti
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -30,7 +30,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.page_queries import past
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import takes_office

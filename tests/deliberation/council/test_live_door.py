@@ -11,7 +11,7 @@ import pytest
 from makers.council import Council, Waiting
 from micro_projects.deliberation.council.live import door_actions, door_rules
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import photo
 from support.live import seen_is_kept
 from support.statements import counted

@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.sessions import actions as sessions
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.live import seen_is_kept
 from support.register import beside
 from support.statements import counted

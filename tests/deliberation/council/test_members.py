@@ -26,8 +26,8 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.terms import takes_office
 

@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.speaking import actions as speaking_act
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from support.client import Client

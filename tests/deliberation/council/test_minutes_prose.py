@@ -13,7 +13,6 @@ from conftest import START
 from pypdf import PdfReader
 
 from makers.council import Council, Waiting
-from micro_projects.clockwork import tick
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes import drafting_words
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
@@ -28,7 +27,8 @@ from micro_projects.deliberation.council.speaking import queries as speaking_que
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

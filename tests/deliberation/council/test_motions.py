@@ -13,7 +13,7 @@ from makers.council import Council, Waiting
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

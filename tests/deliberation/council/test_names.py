@@ -9,14 +9,14 @@ from sqlalchemy import update
 
 from makers.council import Council
 from makers.visits import Visits
-from micro_projects import migrating
 from micro_projects.community.people.models import Person
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.ops import migrations
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -133,7 +133,7 @@ def test_signed_minutes_stay_as_they_are_when_a_name_is_put_right(stood: Council
 def test_so_do_those_signed_with_an_older_version(stood: Council, database_url: str) -> None:
     db.session.rollback()
     stamp(database_url)
-    migrating.downgrade(db.engine, "0032")
-    migrating.upgrade(db.engine)
+    migrations.downgrade(db.engine, "0032")
+    migrations.upgrade(db.engine)
     rename(stood, "陈改名", 5)
     assert still_signed(stood)

@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：预览将公开的通知", "取消会议，并通知全体成员"

@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.observers import queries as observer_qu
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import PATIENCE
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -13,7 +13,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SESSIONS = "/c/FT-LH/sessions"

@@ -12,13 +12,13 @@ from makers.objecting import Objecting
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.discussion.texts import actions as text_actions
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WHY = "议这一项的时候，这件事有了变化"

@@ -21,9 +21,9 @@ from micro_projects.deliberation.council.committee import actions as committee_a
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

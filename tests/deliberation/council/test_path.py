@@ -9,7 +9,7 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.register import beside
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]

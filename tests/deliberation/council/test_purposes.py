@@ -10,7 +10,7 @@ from typing import Any
 from micro_projects.deliberation.council import disclosures
 from micro_projects.deliberation.council.committee.rules import MAY
 from micro_projects.deliberation.council.sessions.rules import FREE
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 
 SCHEMAS = Path(__file__).parents[3] / "docs" / "schemas"
 

@@ -26,12 +26,12 @@ from micro_projects.deliberation.council.recusals.rules import At
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points.actions import set_point
 from micro_projects.proposals.points.rules import Where
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 FIRM = credit(1)

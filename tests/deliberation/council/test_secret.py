@@ -13,8 +13,7 @@ import sqlalchemy as sa
 from sqlalchemy import text
 
 from makers.council import Council, Waiting
-from micro_projects import packages
-from micro_projects.clockwork import tick
+from micro_projects import registry
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -25,10 +24,11 @@ from micro_projects.deliberation.council.secret_votes import keys as secret_keys
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.extensions import Base, db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
-packages.load_models()
+registry.load_models()
 ENDED = ("secret_sealed", "secret_slip", "secret_vote")
 
 

@@ -15,7 +15,7 @@ from makers.council import Council, Waiting
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.checks import transitions
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.council import answers
+from micro_projects.deliberation.council import hooks
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.desk import desk
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
@@ -26,9 +26,9 @@ from micro_projects.deliberation.council.requirements import actions as requirem
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.overtaken import overtaken
 
@@ -612,10 +612,10 @@ def test_a_proposal_that_goes_back_voids_its_vote(council: Council, waiting: Wai
     proposal = SimpleNamespace(id=waiting.subject.id, ref=waiting.subject)
     with act() as now:
         journal.write(council.as_("officer"), "proposal.return", waiting.subject, now)
-        answers.proposal_moved(proposal, "withdraw", now)
+        hooks.proposal_moved(proposal, "withdraw", now)
     assert council.motion().state == "carried"
     with act() as now:
-        answers.proposal_moved(proposal, "return", now)
+        hooks.proposal_moved(proposal, "return", now)
     assert council.motion().state == "voided"
     assert not [f for f in transitions() if "motion" in f.what]
 

@@ -16,7 +16,7 @@ from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.live import seen_is_kept
 from support.statements import counted
 

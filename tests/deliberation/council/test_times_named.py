@@ -11,8 +11,8 @@ from deliberation.council.test_pages import AT, People
 from makers.council import Council
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, ODD, TYPING = "/c/FT-LH/sessions/new", timedelta(seconds=40, microseconds=7), timedelta(minutes=3)

@@ -23,7 +23,7 @@ from micro_projects.proposals.points.actions import set_point
 from micro_projects.proposals.points.rules import Where
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence import queries as evidence
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 

@@ -18,9 +18,9 @@ from micro_projects.disclosure.log import queries as log
 from micro_projects.kernel import canonical
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import fill
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.messages import fill
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 

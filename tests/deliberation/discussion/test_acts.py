@@ -12,18 +12,18 @@ import sqlalchemy as sa
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.discussion import actions, letters, queries, rules
+from micro_projects.deliberation.discussion import actions, notifications, queries, rules
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.rules import Assessed
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
@@ -153,7 +153,7 @@ def test_an_author_is_not_asked_to_agree_to_their_own_offer(story: Story) -> Non
     story.pass_until(own, "deliberating")
     with act() as now:
         text_actions.offer_merge(story.as_("resident01"), own, [second, other], JOINT, now)
-    asked = db.session.scalars(sa.select(Letter.person_id).where(Letter.msgid == letters.MERGE_OFFERED))
+    asked = db.session.scalars(sa.select(Letter.person_id).where(Letter.msgid == notifications.MERGE_OFFERED))
     assert list(asked) == [other.author_id]
 
 

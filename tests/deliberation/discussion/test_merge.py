@@ -10,7 +10,6 @@ import pytest
 
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects.clockwork import tick
 from micro_projects.deliberation.discussion import queries, rules
 from micro_projects.deliberation.discussion.models import Merge
 from micro_projects.deliberation.discussion.texts import actions as text_actions
@@ -22,7 +21,8 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.terms import leaves, takes_office

@@ -27,12 +27,12 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.pictures import picture
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

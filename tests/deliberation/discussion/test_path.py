@@ -7,10 +7,10 @@ import pytest
 from makers import conditions
 from makers.proposals import Story
 from micro_projects.cycles.pack import Pack
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

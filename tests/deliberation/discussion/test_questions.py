@@ -11,12 +11,11 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
 from makers.proposals import Story
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import review_actions, review_queries
 from micro_projects.deliberation.conduct.models import Contribution
-from micro_projects.deliberation.discussion import desk_queries, letters, page_queries
+from micro_projects.deliberation.discussion import desk_queries, notifications, page_queries
 from micro_projects.deliberation.discussion.questions import actions, queries, rules
 from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -24,8 +23,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -87,7 +87,7 @@ def test_a_question_is_answered_once_by_whom_it_was_put_to(story: Story) -> None
     assert row.answer is not None
     assert row.answer.text == "物业"
     assert row.late(story.now) == 0
-    assert told(story.as_("resident05").id, letters.ANSWERED) == 1
+    assert told(story.as_("resident05").id, notifications.ANSWERED) == 1
 
 
 def test_the_author_may_be_asked_and_answers(story: Story) -> None:
@@ -95,7 +95,7 @@ def test_the_author_may_be_asked_and_answers(story: Story) -> None:
     refused("own_proposal", lambda now: actions.ask(story.as_("resident01"), proposal, "author", "?", now))
     question = asked(story, proposal, "author")
     author = story.as_("resident01")
-    assert told(author.id, letters.ASKED) == 1
+    assert told(author.id, notifications.ASKED) == 1
     assert desk_queries.ANSWER in [item.what for item in desk_queries.desk(author, story.now)]
     assert desk_queries.desk(story.as_("resident06"), story.now) == []
     refused("not_asked", lambda now: actions.answer(story.as_("officer"), question, proposal, "我", now))
@@ -112,10 +112,10 @@ def test_a_deadline_is_reminded_of_then_disclosed_once_and_a_late_answer_says_so
     officer = story.as_("officer").id
     assert question.due_at == places.due_after(question.at, story.cycle.pack.answer_days)
     until(story, question.due_at - timedelta(days=1, seconds=1))
-    assert told(officer, letters.ANSWER_SOON) == 0
+    assert told(officer, notifications.ANSWER_SOON) == 0
     until(story, question.due_at - timedelta(hours=23))
     until(story, question.due_at - timedelta(hours=22))
-    assert told(officer, letters.ANSWER_SOON) == 1
+    assert told(officer, notifications.ANSWER_SOON) == 1
     until(story, question.due_at - timedelta(seconds=1))
     assert overdue() == []
     until(story, question.due_at)
@@ -126,7 +126,7 @@ def test_a_deadline_is_reminded_of_then_disclosed_once_and_a_late_answer_says_so
     assert facts["held_by"] == "officer"
     assert facts["proposal"] == proposal.code
     assert "谁来管" not in (part.body or b"").decode()
-    assert told(officer, letters.ANSWER_LATE) == 1
+    assert told(officer, notifications.ANSWER_LATE) == 1
     assert desk_queries.ANSWER_LATE in [i.what for i in desk_queries.desk(story.as_("officer"), story.now)]
     with act() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
@@ -140,7 +140,7 @@ def test_an_answered_question_is_never_called_late(story: Story) -> None:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     until(story, question.due_at + timedelta(days=1))
     assert overdue() == []
-    assert told(story.as_("officer").id, letters.ANSWER_SOON) == 0
+    assert told(story.as_("officer").id, notifications.ANSWER_SOON) == 0
 
 
 def test_the_counter_takes_questions_whatever_was_said_before(story: Story) -> None:
@@ -217,7 +217,7 @@ def test_a_question_that_was_hidden_has_its_days_anew(story: Story, client: Clie
     page = client.get("/c/FT-LH/2026/questions").text
     assert (last_minute(due) in page, "天没有答复" in page) == (True, False)
     until(story, due - timedelta(hours=1))
-    assert (overdue(), told(officer.id, letters.ANSWER_SOON)) == ([], 1)
+    assert (overdue(), told(officer.id, notifications.ANSWER_SOON)) == ([], 1)
     until(story, due)
     [entry] = overdue()
     part = db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts"))

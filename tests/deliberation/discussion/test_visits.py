@@ -18,7 +18,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people.actions import end_role
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.deliberation.discussion import desk_queries, letters
+from micro_projects.deliberation.discussion import desk_queries, notifications
 from micro_projects.deliberation.discussion.visits import actions, queries, rules
 from micro_projects.deliberation.discussion.visits.actions import Found, Plan
 from micro_projects.deliberation.discussion.visits.models import SiteVisit
@@ -27,7 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -77,7 +77,7 @@ def test_who_plans_and_who_comes(story: Story) -> None:
     for who in ("worker1", "officer", "moderator", "resident01"):
         visit = planned(story, proposal, who)
     author, guest = story.as_("resident01"), story.as_("resident05")
-    assert told(author.id, letters.VISIT_PLANNED) == 3
+    assert told(author.id, notifications.VISIT_PLANNED) == 3
     refused("not_on_roll", lambda now: actions.join(story.as_("neighbour01"), visit, proposal, now))
     refused("visit_not_joined", lambda now: actions.leave(guest, visit, proposal, now))
     with act() as now:
@@ -95,7 +95,7 @@ def test_who_plans_and_who_comes(story: Story) -> None:
     refused("empty_text", lambda now: actions.cancel(author, visit, proposal, " ", now))
     with act() as now:
         actions.cancel(author, visit, proposal, "暴雨", now)
-    assert told(guest.id, letters.VISIT_CANCELLED) == 1
+    assert told(guest.id, notifications.VISIT_CANCELLED) == 1
     refused("visit_cancelled", lambda now: actions.join(story.as_("resident07"), visit, proposal, now))
     refused("visit_cancelled", lambda now: actions.cancel(author, visit, proposal, "暴雨", now))
 
@@ -130,7 +130,7 @@ def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> N
     facts = json.loads(part.body or b"")
     assert facts["took_part"] == [{"part": "person-2"}, {"part": "person-3"}]
     assert "路灯" not in (part.body or b"").decode()
-    assert told(story.as_("resident05").id, letters.VISIT_REPORTED) == 1
+    assert told(story.as_("resident05").id, notifications.VISIT_REPORTED) == 1
     refused("visit_reported", lambda now: actions.report(worker, visit, proposal, found, now))
     refused("visit_reported", lambda now: actions.cancel(worker, visit, proposal, "雨", now))
 
@@ -282,7 +282,7 @@ def test_the_author_hears_at_once_that_a_visit_is_called_off(story: Story) -> No
     visit = planned(story, proposal)
     with act() as now:
         actions.cancel(story.as_("worker1"), visit, proposal, "暴雨", now)
-    query = sa.select(Letter.person_id, Letter.weight).where(Letter.msgid == letters.VISIT_CANCELLED)
+    query = sa.select(Letter.person_id, Letter.weight).where(Letter.msgid == notifications.VISIT_CANCELLED)
     assert db.session.execute(query).all() == [(proposal.author_id, DEADLINE)]
 
 

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from sqlalchemy import text
 
-from micro_projects.clockwork import tick
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.forums import (
     actions,
@@ -26,7 +25,8 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.founded import PASSWORD
 from support.statements import counted

@@ -28,7 +28,7 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from flask import Flask

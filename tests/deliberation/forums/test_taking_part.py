@@ -9,7 +9,6 @@ import pytest
 
 from makers.pressing import Person, published, unfolded
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
@@ -20,7 +19,8 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 if TYPE_CHECKING:

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.proposals import Story
-from micro_projects.clockwork import tick
 from micro_projects.deliberation.viewpoints import actions, queries
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from flask import Flask

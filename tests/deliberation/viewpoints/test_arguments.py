@@ -20,10 +20,10 @@ from micro_projects.deliberation.viewpoints.arguments import actions as argument
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.leafing import leafed
 
 pytestmark = pytest.mark.founded

@@ -11,7 +11,6 @@ import sqlalchemy as sa
 from deliberation.viewpoints.conftest import SEEDS, Talk
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
-from micro_projects.clockwork import tick
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.viewpoints import (
@@ -34,11 +33,12 @@ from micro_projects.deliberation.viewpoints.models import (
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.due import Due
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

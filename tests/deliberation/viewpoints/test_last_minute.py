@@ -15,7 +15,7 @@ from micro_projects.deliberation.viewpoints import actions, checks, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.models import OpinionResult
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.overtaken import carry_out, job_of
 
 pytestmark = pytest.mark.founded

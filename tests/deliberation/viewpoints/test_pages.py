@@ -14,7 +14,7 @@ from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.viewpoints import queries
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted

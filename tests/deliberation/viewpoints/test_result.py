@@ -13,7 +13,7 @@ from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.viewpoints import actions, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

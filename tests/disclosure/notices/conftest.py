@@ -16,9 +16,9 @@ from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.notices import actions
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Described, Subject
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.register import beside
 
 KIND = "notice_test"
@@ -114,8 +114,8 @@ class Story:
         return queries.notice(code)
 
     def tick(self) -> int:
-        from micro_projects.clockwork import tick
         from micro_projects.disclosure.signing.signer import sign_due
+        from micro_projects.server.scheduler import tick
 
         done = tick(self.app)
         sign_due(self.app)

@@ -6,8 +6,8 @@ import pytest
 
 from micro_projects.disclosure.log import disclosing, queries
 from micro_projects.disclosure.notices import actions, correcting, page_queries
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

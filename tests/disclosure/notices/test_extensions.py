@@ -15,8 +15,8 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import queries
-from micro_projects.disclosure.log.letters import EXTENDED
 from micro_projects.disclosure.log.models import LogEntry, Notice, PostingReport
+from micro_projects.disclosure.log.notifications import EXTENDED
 from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections.actions import Said
@@ -29,7 +29,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

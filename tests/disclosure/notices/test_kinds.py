@@ -19,8 +19,8 @@ from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Not
 from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.disclosure import disclosure_kinds
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import Sentence
+from micro_projects.web.i18n.messages import Sentence
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.disclosed import faults
 

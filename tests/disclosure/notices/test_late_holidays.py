@@ -9,15 +9,15 @@ from verification.verifying.conftest import asked
 
 from makers import holidays
 from makers.visits import Visits
-from micro_projects import migrating
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.periods import queries
 from micro_projects.extensions import db
+from micro_projects.ops import migrations
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -114,5 +114,5 @@ def test_the_schema_does_not_go_back_once_a_notice_gained_days(d1, database_url)
     db.session.close()
     stamp(database_url)
     with pytest.raises(ValueError, match="longer for holidays"):
-        migrating.downgrade(db.engine, "0046")
+        migrations.downgrade(db.engine, "0046")
     assert times(d1) == before

@@ -14,7 +14,7 @@ from micro_projects.community.people.own_data.rules import KEPT
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import queries
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

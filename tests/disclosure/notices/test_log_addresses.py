@@ -15,8 +15,8 @@ from micro_projects.disclosure.log.models import Log, LogEntry, LogNode
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import checkpoint, merkle, note, tiles
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -11,8 +11,6 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects import migrating
-from micro_projects.clockwork import tick
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import disclosing, drawing, lots, population, queries
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
@@ -21,8 +19,10 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.lot import draw
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.ops import migrations
+from micro_projects.server.scheduler import tick
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 from support.founded import PASSWORD
 from support.register import beside
@@ -355,7 +355,7 @@ def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
     before = population.of_lot(made.id)
     db.session.rollback()
     stamp(database_url)
-    migrating.downgrade(db.engine, "0026")
+    migrations.downgrade(db.engine, "0026")
     assert dict(db.session.execute(text("SELECT code, member_id FROM lot_place")).all()) == before
     assert len(before) == 1201
 

@@ -18,9 +18,8 @@ from flask import Flask
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects import keeping
 from micro_projects.app import create_app
-from micro_projects.commands import attach
+from micro_projects.cli.main import attach
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import checks
@@ -37,8 +36,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock, clock_from
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.ops import backup
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 from support.crowd import PATIENCE
 from support.databases import Databases
@@ -359,7 +359,7 @@ def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
     clock: ManualClock,
     tmp_path: Path,
 ) -> None:
-    keeping.back_up(application, tmp_path / "copy")
+    backup.back_up(application, tmp_path / "copy")
     held = head().size
     grow(application, 4)
     lost = head()
@@ -367,7 +367,7 @@ def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
     settings = replace(application.extensions["settings"], database_url=databases.bare(database_kind))
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
-        begun = keeping.restore(elsewhere, tmp_path / "copy")
+        begun = backup.restore(elsewhere, tmp_path / "copy")
         assert begun is not None
         assert begun_facts() | {"origin": "", "predecessor_origin": ""} == {
             "kind": "log.begun",
@@ -392,13 +392,13 @@ def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
 def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
     application: Flask, databases: Databases, clock: ManualClock, tmp_path: Path, run: Any
 ) -> None:
-    keeping.back_up(application, tmp_path / "copy")
+    backup.back_up(application, tmp_path / "copy")
     before = head()
     db.session.remove()
     settings = replace(application.extensions["settings"], database_url=databases.bare("sqlite"))
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
-        assert keeping.restore(elsewhere, tmp_path / "copy") is None
+        assert backup.restore(elsewhere, tmp_path / "copy") is None
         grow(elsewhere)
         assert (newest_log(), head().size) == ("QH", before.size + 1)
         assert findings() == []
@@ -603,6 +603,6 @@ def test_exposed_keys_stop_every_command_with_one_line(application: Flask, run: 
         refused = run(*words)
         assert refused.exit_code == 2
         assert "chmod 600" in refused.output
-    from micro_projects.serving import serve
+    from micro_projects.server.supervisor import serve
 
     assert serve(application) == 2

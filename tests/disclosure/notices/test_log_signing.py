@@ -26,8 +26,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import TRIGGERS, db
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]

@@ -11,8 +11,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.disclosure.log import disclosing, machine_form
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.work import called
 
 FACTS = {"cycle": "FT-LH-2026", "silent": False, "text": ""}

@@ -26,7 +26,7 @@ from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.founded import PASSWORD
 from support.overtaken import overtaken

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
-from micro_projects.disclosure.log import letters
+from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
@@ -19,7 +19,7 @@ from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.routes import addresses
 
@@ -239,7 +239,7 @@ def test_an_appeal_has_its_receipt_as_private_as_the_objection(story, client, by
     story.do(objections.appeal, by, made, "不服")
     visit(client, "resident01")
     assert "申请复核已登记" in client.get("/letters").text
-    theirs = select(Letter.facts).filter_by(person_id=objector, msgid=letters.APPEALED)
+    theirs = select(Letter.facts).filter_by(person_id=objector, msgid=notifications.APPEALED)
     assert json.loads(db.session.scalars(theirs).one())["private"] is shielded
 
 
@@ -247,7 +247,7 @@ def test_no_message_to_the_objector_names_the_notice_that_ends_or_lasts_longer(c
     case.at("2026-03-08T09:00+08:00")
     case.tick()
     with act() as now:
-        letters.extended(case.notice(case.code), "outage", now)
+        notifications.extended(case.notice(case.code), "outage", now)
 
     def told(login):
         theirs = select(Letter.facts).filter_by(person_id=case.actor(login).id, url=f"/notices/{case.code}")

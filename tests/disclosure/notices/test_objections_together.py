@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from micro_projects.community.letters.models import Letter
 from micro_projects.demo.visitor import Page
-from micro_projects.disclosure.log import letters as words
+from micro_projects.disclosure.log import notifications as words
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
@@ -18,7 +18,7 @@ from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 

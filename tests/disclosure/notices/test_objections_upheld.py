@@ -15,7 +15,6 @@ from sqlalchemy import select
 from makers.projects import Works
 from makers.proposals import TEXT
 from makers.proposals import Story as Proposing
-from micro_projects.clockwork import tick
 from micro_projects.community.letters.models import Letter
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
@@ -45,7 +44,8 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import STEPPED
 from micro_projects.proposals.versions import rerun_actions
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.voting import Story as Voting
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -18,7 +18,7 @@ from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle as tree
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -307,7 +307,7 @@ def test_a_correction_points_both_ways(story, client):
     one = story.subjects(1)
     first = story.post("D1", one)
     from micro_projects.disclosure.notices import actions
-    from micro_projects.web.sentence import say
+    from micro_projects.web.i18n.messages import say
 
     with act() as now:
         second = actions.post_notice(

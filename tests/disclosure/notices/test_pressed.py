@@ -14,8 +14,8 @@ from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.walker import Walker
 

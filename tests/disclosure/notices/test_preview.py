@@ -25,8 +25,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.web import preview
+from micro_projects.web.i18n.messages import say
 from micro_projects.web.preview import BACK, SEEN, WouldPublish, digest_of
-from micro_projects.web.sentence import say
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

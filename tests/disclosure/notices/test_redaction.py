@@ -16,7 +16,6 @@ from sqlalchemy.exc import DBAPIError
 from makers import holidays, outages
 from makers.objecting import Objecting
 from makers.visits import Visits
-from micro_projects import keeping, serving
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
 from micro_projects.cycles import actions as cycles
@@ -35,8 +34,10 @@ from micro_projects.disclosure.sheets import making as sheets
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.ops import backup
+from micro_projects.server import supervisor
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 from support.disclosed import faults
 
@@ -81,7 +82,7 @@ class Story:
         return queries.case(code).redaction
 
     def tick(self) -> None:
-        from micro_projects.clockwork import tick
+        from micro_projects.server.scheduler import tick
 
         tick(self.app)
         db.session.rollback()
@@ -170,7 +171,7 @@ def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_p
     """A back-up made before the part was withheld: `restore` itself takes it out again, without a tick."""
     stamp(database_url)
     signing.sign_due(story.app)
-    keeping.back_up(story.app, tmp_path / "copy")
+    backup.back_up(story.app, tmp_path / "copy")
     code = story.ask()
     story.confirm(code)
     story.tick()  # listed in HOME
@@ -178,7 +179,7 @@ def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_p
     settings = replace(story.app.extensions["settings"], database_url=databases.bare("sqlite"))
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
-        keeping.restore(elsewhere, tmp_path / "copy")
+        backup.restore(elsewhere, tmp_path / "copy")
         form = elsewhere.test_client().get(f"/disclosures/QH/{story.index}.json").json
         assert form["parts"]["person-1"] is None
         assert form["parts"]["text"] is not None
@@ -221,7 +222,7 @@ def test_serving_withholds_again_before_its_workers_are_there(story, tmp_path, m
 
     monkeypatch.setattr(os, "fork", first_worker)
     with pytest.raises(_Forked):
-        serving.serve(story.app)
+        supervisor.serve(story.app)
 
 
 class _Forked(Exception):  # noqa: N818 - how far it came

@@ -15,7 +15,6 @@ from makers.oversight import Watched
 from makers.pictures import PDF, picture
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects import keeping, migrating
 from micro_projects.app import create_app
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import checks as file_checks
@@ -29,10 +28,11 @@ from micro_projects.disclosure.redactions import checks, queries
 from micro_projects.disclosure.sheets import making as sheets
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
+from micro_projects.ops import backup, migrations
 from micro_projects.proposals.photos import actions as photos
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -212,7 +212,7 @@ def test_going_back_to_a_version_that_would_serve_it_is_refused(works, pages, da
     db.session.rollback()
     stamp(database_url)
     with pytest.raises(ValueError, match="would serve again"):
-        migrating.downgrade(db.engine, "0042")
+        migrations.downgrade(db.engine, "0042")
 
 
 def test_an_older_backup_does_not_bring_it_back(
@@ -221,14 +221,14 @@ def test_an_older_backup_does_not_bring_it_back(
     stamp(database_url)
     name = hung(works, pages)
     sign_due(works.app)
-    keeping.back_up(works.app, tmp_path / "copy")
+    backup.back_up(works.app, tmp_path / "copy")
     pages.sends("district", ask(pages, NOTICE) + "/confirm")
     pages.days(0)
     db.session.remove()
     settings = replace(works.app.extensions["settings"], database_url=databases.bare("sqlite"))
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
-        keeping.restore(elsewhere, tmp_path / "copy")
+        backup.restore(elsewhere, tmp_path / "copy")
         assert file_queries.file(name).is_withheld
         db.session.remove()
         db.engine.dispose()

@@ -19,10 +19,10 @@ from micro_projects.deliberation.discussion.texts import actions as texts
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.ending import replacement_actions, termination_actions
 from micro_projects.execution.project import queries as projects
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import risk_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]

@@ -29,7 +29,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import actions as promises
 from micro_projects.proposals.conditions import queries as condition_queries
@@ -37,7 +37,7 @@ from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import report_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -15,10 +15,10 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.redactions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
-from micro_projects.supervision.oversight import answers, rules
+from micro_projects.supervision.oversight import hooks, rules
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.supervision.oversight.visits import actions as inspections
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
@@ -60,7 +60,7 @@ def test_of_a_finding_its_answer_and_a_supervisors_visit(inside, clock, founded,
     shown = "".join(pages.sees("", at) for at in everywhere)
     assert ("老张" in shown, "螺丝\\松了" in shown, "已经拧紧" in shown) == (False, True, True)
     with inside.test_request_context():
-        assert "（已遮盖）" in answers.payment_holds(works.project.id)[0]
+        assert "（已遮盖）" in hooks.payment_holds(works.project.id)[0]
     pages.sends("resident01", f"{cases[0]}/appeal", text="应当公开。")
     pages.sends("officer2", f"{cases[0]}/decide", upheld="yes")
     assert gone[0] in pages.sees("", own[0])

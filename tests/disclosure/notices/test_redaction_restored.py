@@ -13,7 +13,7 @@ from micro_projects.community.journal.checks import transitions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions, keeping, queries
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

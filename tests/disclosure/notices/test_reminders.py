@@ -12,12 +12,12 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.actions import add_place
 from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.notices import actions
-from micro_projects.disclosure.notices import reminder_letters as words
+from micro_projects.disclosure.notices import reminder_notifications as words
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office

@@ -26,7 +26,7 @@ from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.boards import BOARD
 from support.disclosed import faults
 from support.founded import PASSWORD

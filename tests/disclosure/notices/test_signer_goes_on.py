@@ -11,8 +11,8 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.signer import run_signer
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 
 
 class _Mending(threading.Event):

@@ -13,7 +13,7 @@ from click.testing import CliRunner
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects.commands import cli
+from micro_projects.cli.main import cli
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log.models import LogEntry
@@ -22,7 +22,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

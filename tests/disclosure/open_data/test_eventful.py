@@ -25,7 +25,7 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import published_schemas as schemas
 
 if TYPE_CHECKING:

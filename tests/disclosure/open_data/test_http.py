@@ -122,8 +122,8 @@ def test_few_statements_first_and_fewer_after(client: Client) -> None:
 def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask) -> None:
     from micro_projects.cycles import queries as cycles
     from micro_projects.disclosure.log.disclosing import disclose
-    from micro_projects.web.acting import act
-    from micro_projects.web.sentence import say
+    from micro_projects.web.i18n.messages import say
+    from micro_projects.web.transactions import act
 
     address = f"{HERE}/disclosures.json"
     before, listed = client.get(address), client.get(CATALOGUE)
@@ -154,7 +154,7 @@ def test_the_sitemap_names_no_part_for_a_gap_in_the_keys(client: Client, inside:
     from micro_projects.community.journal.models import SubjectRow
     from micro_projects.community.places import queries as places
     from micro_projects.extensions import db
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     before, place = locations(client.get("/sitemap.xml").data), places.place("FT-LH")
     with act():

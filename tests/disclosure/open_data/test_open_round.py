@@ -14,8 +14,8 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.routes import addresses
 from support.voting import Story
 

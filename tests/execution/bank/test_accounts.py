@@ -22,7 +22,7 @@ from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.project.models import Contract
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BANK = "建设银行深圳青禾支行"

@@ -11,7 +11,7 @@ from makers.bank import Bank, Entry, csv_of
 from makers.visits import Visits
 from micro_projects.execution.bank.orders import actions as orders
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HERE, MANY = "/c/FT-LH/bank", 14

@@ -17,7 +17,7 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.people import People
 
 if TYPE_CHECKING:

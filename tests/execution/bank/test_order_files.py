@@ -22,7 +22,7 @@ from micro_projects.execution.bank.orders.files import (
 )
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 ORDER = Order(
     "FT-LH-F7",

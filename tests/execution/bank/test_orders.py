@@ -17,8 +17,8 @@ from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.refusals import words
+from micro_projects.web.errors import words
+from micro_projects.web.transactions import act
 from support.crowd import at_once
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]

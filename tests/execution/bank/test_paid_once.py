@@ -22,7 +22,7 @@ from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]

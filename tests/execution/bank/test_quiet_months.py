@@ -8,7 +8,7 @@ from makers.bank import Bank, refused
 from micro_projects.execution.bank import refusals
 from micro_projects.execution.bank.statements import actions, columns, file
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

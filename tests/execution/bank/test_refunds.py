@@ -26,7 +26,7 @@ from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 from support.desks import desk_lines
 from support.kept import kept

@@ -15,7 +15,6 @@ from makers.bank import Bank, Entry, csv_of, name
 from makers.project_pages import ProjectPages
 from makers.projects import tied
 from makers.visits import Visits
-from micro_projects import migrating
 from micro_projects.execution.bank import checks, queries
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.differences.rules import Side, sums
@@ -27,7 +26,8 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.acting import act
+from micro_projects.ops import migrations
+from micro_projects.web.transactions import act
 from support.ballot import stamp
 from support.kept import kept
 from support.plain_sql import refused, sql
@@ -208,10 +208,10 @@ def test_a_match_of_the_public_part_alone_stands_until_it_is_undone(bank: Bank, 
     bring(paid_back(bank), (2_520, "某人"))
     db.session.close()
     stamp(database_url)
-    migrating.downgrade(db.engine, "0044")
+    migrations.downgrade(db.engine, "0044")
     sql(MATCH, act="reclaim", posted=2_520, line=2_520)
     db.session.close()
-    migrating.upgrade(db.engine)
+    migrations.upgrade(db.engine)
     assert (comparison(bank.cycle).bank.received, list(checks.matches())) == (Money.yuan(2_520), [])
     with act() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line
@@ -225,7 +225,7 @@ def test_going_back_is_refused_while_one_is_matched_whole(bank: Bank, database_u
     db.session.close()
     stamp(database_url)
     with pytest.raises(ValueError, match="line of the bank"):
-        migrating.downgrade(db.engine, "0045")
+        migrations.downgrade(db.engine, "0045")
     says(bank, "1/1/undo")
     db.session.close()
-    migrating.downgrade(db.engine, "0045")
+    migrations.downgrade(db.engine, "0045")

@@ -14,7 +14,7 @@ from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ADVANCE = Money.yuan(4_000)

@@ -29,7 +29,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]

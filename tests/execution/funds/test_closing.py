@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.plain_sql import refused
 
 if TYPE_CHECKING:

@@ -19,7 +19,7 @@ from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import at_once
 from support.founded import PASSWORD
 from support.plain_sql import refused

@@ -10,7 +10,6 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
 from makers.projects import Works
-from micro_projects import clockwork
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.notices import actions as notice_actions
@@ -19,12 +18,13 @@ from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.closing_queries import moved
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.due import Due
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.server import scheduler
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.plain_sql import sql
 
 if TYPE_CHECKING:
@@ -78,7 +78,7 @@ def test_an_approved_cost_is_committed_out_of_the_reserved_budget(works: Works) 
 def test_the_rest_waits_for_d3(works: Works) -> None:
     frozen(works)
     assert queries.rests() == []
-    assert "funds.release_rest" not in [job.name for job in clockwork.awake()]
+    assert "funds.release_rest" not in [job.name for job in scheduler.awake()]
     works.pass_days(3)
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
 

@@ -17,7 +17,7 @@ from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.plain_sql import refused, sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]

@@ -16,7 +16,6 @@ from execution.projects.test_advance_back import back, ended, findings, finished
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
 from makers.visits import Visits
-from micro_projects import migrating
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.redactions import actions as redactions
@@ -34,8 +33,9 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.ops import migrations
 from micro_projects.supervision.audits.flags import money_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import published_schemas as schemas
 from support.ballot import stamp
 
@@ -129,7 +129,7 @@ def test_going_back_to_a_version_that_knows_none_is_refused(bank: Bank, database
     struck(bank)
     stamp(database_url)
     with pytest.raises(ValueError, match="was struck"):
-        migrating.downgrade(db.engine, "0041")
+        migrations.downgrade(db.engine, "0041")
     assert "已冲销" in read(bank, "", f"{MONEY}/strikes")
 
 

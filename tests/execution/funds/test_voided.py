@@ -12,7 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.funds import actions, answers, checks, queries
+from micro_projects.execution.funds import actions, checks, hooks, queries
 from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.top_ups import actions as top_ups
@@ -23,8 +23,8 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting import jobs
 from micro_projects.voting.results import actions as results
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support import voids
 from support.kept import kept
 from support.voting import Story
@@ -105,7 +105,7 @@ def test_the_urgent_reserve_is_free_where_an_earlier_release_gave_the_whole_budg
         rest = [("reserved", "pool", Money.yuan(40_000))]
         words = say(actions.VOIDED, amount=Money.yuan(40_000))
         actions.post(year.actor("officer"), "release", year.round.subject, rest, words, now)
-    assert answers.urgent_available(year.cycle.id) == Money.yuan(5_000)
+    assert hooks.urgent_available(year.cycle.id) == Money.yuan(5_000)
 
 
 def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Story) -> None:

@@ -29,10 +29,10 @@ from micro_projects.execution.acceptance.check_actions import Fault
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from support.client import Client

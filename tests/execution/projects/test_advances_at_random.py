@@ -17,10 +17,10 @@ from execution.projects.test_money_machine import ADVANCES, Purse
 from execution.projects.test_money_machine import moment as moment
 
 from makers.projects import Works
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.execution.contracts.actions import contract
 from micro_projects.execution.procurement.actions import reinvite
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.rewind import Moment
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
@@ -73,6 +73,6 @@ def test_whenever_an_advance_comes_back_the_year_verifies(moment: Moment, tmp_pa
     assert life.works.project.state in (("settled", "evaluating") if seed % 2 else ("terminated",))
     assert life.rows("SELECT 1 FROM posting WHERE act IN ('reverse', 'reclaim')")
     verifies(life.works, tmp_path)
-    doctor = [check for module in packages.modules("checks") for check in module.CHECKS]
+    doctor = [check for module in registry.modules("checks") for check in module.CHECKS]
     found = {finding.what for check in doctor for finding in check()}
     assert [what for what in found if not any(words in what for words in SKIPPED)] == []

@@ -13,8 +13,8 @@ from makers.visits import Visits
 from micro_projects.demo.visitor import Page
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
-from micro_projects.web.acting import act
-from micro_projects.web.unchanged import CHANGED
+from micro_projects.web.optimistic_lock import CHANGED
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -24,13 +24,13 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions, tie_queries
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.letters import ALL_APART
+from micro_projects.execution.project.notifications import ALL_APART
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages

@@ -6,16 +6,16 @@ import pytest
 import sqlalchemy as sa
 
 from makers.projects import Works
-from micro_projects import packages
+from micro_projects import registry
 from micro_projects.extensions import TRIGGERS, db
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def examined() -> list[Finding]:
     """What every package's checks find; the maker carries the council's motions itself, without a session, and prints nothing."""
-    found = [f for module in packages.modules("checks") for check in module.CHECKS for f in check()]
+    found = [f for module in registry.modules("checks") for check in module.CHECKS for f in check()]
     return [f for f in found if f.check != "7 council votes" and "no printed sheet" not in f.what]
 
 

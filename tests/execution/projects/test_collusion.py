@@ -29,7 +29,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import may
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.databases import Databases
 from support.rewind import Moment
 

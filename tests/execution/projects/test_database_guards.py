@@ -213,7 +213,7 @@ def test_steps_states_and_gates(works: Works) -> None:
 def test_no_contract_before_e1_whatever_was_written(works: Works) -> None:
     from micro_projects.execution.procurement import award_actions as procurement_award_actions
     from micro_projects.execution.project import queries
-    from micro_projects.web.acting import act
+    from micro_projects.web.transactions import act
 
     works.born().registered().procuring().quoted()
     firm = queries.contractor_of(works.as_("contractor1").id)

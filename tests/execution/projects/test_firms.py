@@ -31,7 +31,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.oversight.findings import actions as findings
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.plain_sql import refused
 
 if TYPE_CHECKING:

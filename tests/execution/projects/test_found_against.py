@@ -12,7 +12,7 @@ from micro_projects.execution.firms import records
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as findings
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages

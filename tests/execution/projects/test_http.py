@@ -12,7 +12,7 @@ from sqlalchemy import event
 from makers.projects import SUPERVISOR, Works
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.people import People
 
 if TYPE_CHECKING:

@@ -10,11 +10,11 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.execution.milestones import actions as milestones
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.indicators.queries import of_years
 from micro_projects.neighbourhood.indicators.rules import Figures
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -15,7 +15,7 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.procurement import award_actions, keys
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED
 from micro_projects.execution.project import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages

@@ -21,7 +21,7 @@ from support.work import at_most
 
 if TYPE_CHECKING:
     from support.client import Client
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 REGISTER = "/c/FT-LH/bank/invoices"
 

@@ -16,10 +16,10 @@ from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import reply_actions
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -24,7 +24,7 @@ from micro_projects.execution.project.queries import payment
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 if TYPE_CHECKING:

@@ -31,11 +31,11 @@ from micro_projects.execution import checks as projects_checks
 from micro_projects.execution.funds import checks as funds_checks
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import ManualClock
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import TABLE
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.databases import Databases
 from support.rewind import Moment
 

@@ -33,7 +33,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.kept import kept
 from support.people import People
 

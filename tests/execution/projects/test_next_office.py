@@ -12,7 +12,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.execution import desk_queries
 from micro_projects.execution.ending import replacement_actions
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.terms import leaves, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -13,10 +13,10 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.settlement import claims
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages

@@ -9,7 +9,6 @@ from sqlalchemy import select
 
 from makers.objecting import Objecting, newest
 from makers.projects import Works, tied
-from micro_projects import clockwork
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
@@ -17,7 +16,8 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.server import scheduler
+from micro_projects.web.transactions import act
 from support.plain_sql import sql
 from support.statements import counted
 from support.terms import leaves, takes_office
@@ -95,7 +95,7 @@ def test_whose_term_is_renewed_keeps_it(works: Works) -> None:
 
 def test_a_tick_asks_about_a_few_handlers_until_it_has_asked_about_all(works: Works) -> None:
     visits = Objecting(works.to_execution().verified(1, 2).accepted())
-    (job,) = [one for one in clockwork.jobs() if one.name == "objection.escalate"]
+    (job,) = [one for one in scheduler.jobs() if one.name == "objection.escalate"]
     for n in range(11, 18):
         visits.objects(f"resident{n}", newest(works.project, "E3"), works.code)
     for n in range(11, 18):
@@ -106,7 +106,7 @@ def test_a_tick_asks_about_a_few_handlers_until_it_has_asked_about_all(works: Wo
     asked = []
     for _ in range(5):
         with counted() as statements:
-            assert unwrap(clockwork.due_of)(job, works.now) == []
+            assert unwrap(scheduler.due_of)(job, works.now) == []
         asked.append(sum("RECURSIVE" in one for one in statements))
     assert (asked, len(statements)) == ([3, 3, 1, 0, 0], 1)
 

@@ -16,7 +16,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

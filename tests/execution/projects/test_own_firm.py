@@ -18,7 +18,7 @@ from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import advance_actions, reversal_actions
 from micro_projects.execution.project import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office

@@ -19,8 +19,8 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.people import People
 from support.statements import counted
 

@@ -10,7 +10,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.founded import PASSWORD
 

@@ -29,7 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.supervision.oversight.findings import actions as finding_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]

@@ -12,7 +12,6 @@ import pytest
 import sqlalchemy as sa
 
 from makers.projects import Works, credit
-from micro_projects.clockwork import tick
 from micro_projects.execution import checks
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.firms import actions as firm_actions
@@ -27,10 +26,11 @@ from micro_projects.execution.procurement import rescope_actions as procurement_
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:

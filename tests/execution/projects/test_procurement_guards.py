@@ -7,7 +7,7 @@ import pytest
 from makers.projects import Works
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.plain_sql import refused, sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]

@@ -11,8 +11,8 @@ from micro_projects.execution.procurement import award_actions as procurement_aw
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
 from micro_projects.web.preview import BACK, SEEN
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.statements import counted
 

@@ -25,7 +25,7 @@ from micro_projects.execution.project.machine import PAYMENT
 from micro_projects.execution.project.models import Reversal
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

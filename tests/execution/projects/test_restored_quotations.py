@@ -9,14 +9,14 @@ import pytest
 from sqlalchemy import select
 
 from makers import outages
-from micro_projects import keeping
 from micro_projects.app import create_app
 from micro_projects.community.letters.models import Letter
 from micro_projects.execution.procurement import actions, keys
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.ops import backup
+from micro_projects.web.transactions import act
 from support import ballot
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -28,7 +28,7 @@ def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind
     invitation, firm = queries.procurement(works.project.id), works.as_("contractor1")
     ballot.stamp(settings.database_url)
     outages.look(served=True)
-    keeping.back_up(works.app, tmp_path / "copy")
+    backup.back_up(works.app, tmp_path / "copy")
     works.clock.forward(timedelta(hours=1))
     with act() as now:
         actions.quote(firm, works.project, Money.yuan(16_000), 30, "含安装", now)
@@ -40,7 +40,7 @@ def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind
     app = create_app(replace(settings, database_url=databases.bare(database_kind)), works.clock)
     with app.app_context():
         try:
-            keeping.restore(app, tmp_path / "copy")
+            backup.restore(app, tmp_path / "copy")
             theirs = select(Letter.msgid).where(Letter.person_id == firm.id, Letter.msgid.contains("备份"))
             assert [told in one for one in db.session.scalars(theirs)] == [True]
         finally:

@@ -11,8 +11,8 @@ from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.kernel.calls import calls
-from micro_projects.web.acting import act
+from micro_projects.kernel.hooks import calls
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from support.client import Client

@@ -29,7 +29,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -10,7 +10,7 @@ from makers.visits import Visits
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages

@@ -20,11 +20,11 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.rules import Delay, Showing
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as finding_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -12,7 +12,7 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.project.models import PaymentRequest
 from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [
     pytest.mark.founded,

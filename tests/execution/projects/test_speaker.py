@@ -22,7 +22,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages

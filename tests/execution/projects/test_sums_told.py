@@ -16,7 +16,7 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

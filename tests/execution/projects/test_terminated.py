@@ -17,9 +17,9 @@ from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.project.models import Pause, Variation
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

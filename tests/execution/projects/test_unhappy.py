@@ -12,7 +12,6 @@ import sqlalchemy as sa
 from sqlalchemy import select
 
 from makers.projects import SUPERVISOR, Works, credit
-from micro_projects.clockwork import tick
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -31,10 +30,11 @@ from micro_projects.execution.project import asked_queries, queries
 from micro_projects.execution.project.models import Wait
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -12,7 +12,6 @@ from makers.objecting import Objecting, newest
 from makers.projects import credit
 from makers.visits import Visits
 from makers.warranty import firm, under_mending
-from micro_projects.clockwork import tick
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.objections.models import Objection
@@ -25,8 +24,9 @@ from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
-from micro_projects.web.acting import act
+from micro_projects.kernel.hooks import calls
+from micro_projects.server.scheduler import tick
+from micro_projects.web.transactions import act
 from support.kept import kept
 from support.plain_sql import refused
 

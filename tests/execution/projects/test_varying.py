@@ -15,8 +15,8 @@ from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

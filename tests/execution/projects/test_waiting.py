@@ -6,7 +6,7 @@ import pytest
 
 from makers.projects import Works
 from micro_projects.execution.project import queries, waiting
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 

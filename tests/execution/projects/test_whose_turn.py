@@ -24,8 +24,8 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE, last_minute
+from micro_projects.web.formatting import ZONE, last_minute
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -22,8 +22,8 @@ from micro_projects.demo.founding import again
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.neighbourhood.exchange import queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE, last_minute
+from micro_projects.web.formatting import ZONE, last_minute
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = pytest.mark.integration

@@ -11,7 +11,7 @@ from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.neighbourhood.exchange import actions, need_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.leafing import leafed
 
 pytestmark = pytest.mark.integration

@@ -19,10 +19,10 @@ from micro_projects.execution.project.models import Evaluation, Project, Wait
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import FEWEST
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.models import RollMark, RoundVoter
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 from support.client import Client
 
 pytestmark = pytest.mark.played

@@ -11,8 +11,8 @@ from micro_projects.community.people import queries as people
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 
 OFFICES = {"resident02": "mediator", "moderator2": "mediator", "worker3": "counsel"}
 """The first lives with resident01."""

@@ -18,8 +18,8 @@ from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE, last_minute
+from micro_projects.web.formatting import ZONE, last_minute
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.integration
 

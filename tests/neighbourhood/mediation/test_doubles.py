@@ -10,7 +10,7 @@ from micro_projects.community.people import joining_actions
 from micro_projects.community.people import queries as people
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 
 @pytest.mark.parametrize("what", ["mediation", "legal"])

@@ -8,7 +8,7 @@ from makers.visits import Visits
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.neighbourhood.mediation import actions, legal_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.leafing import leafed
 
 pytestmark = pytest.mark.integration

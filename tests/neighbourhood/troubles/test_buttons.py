@@ -16,9 +16,9 @@ from makers.visits import Visits
 from micro_projects.cycles import queries as cycles
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.rules import ASK_AGAIN, PER_ADDRESS
-from micro_projects.web.acting import act
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.rules import ASK_AGAIN, PER_ADDRESS
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

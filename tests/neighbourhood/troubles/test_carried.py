@@ -13,7 +13,7 @@ from makers.visits import Visits
 from micro_projects.community.journal.checks import transitions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.points import actions as point_actions
@@ -22,7 +22,7 @@ from micro_projects.proposals.points.rules import Where
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import by_code
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW = "FT-LH-2027-001"

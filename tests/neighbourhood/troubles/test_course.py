@@ -10,12 +10,12 @@ from makers.troubles import Neighbourhood
 from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.neighbourhood import handling_actions, queries
 from micro_projects.neighbourhood.desk import desk
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests import handling_actions, queries
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import actions, joint_actions, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 
 pytestmark = pytest.mark.founded

@@ -8,7 +8,7 @@ from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.own_data.rules import KEPT
-from micro_projects.neighbourhood.actions import Stranger
+from micro_projects.neighbourhood.service_requests.actions import Stranger
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 

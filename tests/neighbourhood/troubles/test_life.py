@@ -14,15 +14,15 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.kernel.hooks import calls
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.acting import act
 from micro_projects.web.preview import SEEN
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

@@ -8,8 +8,8 @@ import pytest
 from neighbourhood.test_pages import signed_in
 
 from makers.troubles import Neighbourhood, many
-from micro_projects.clockwork import tick
 from micro_projects.extensions import db
+from micro_projects.server.scheduler import tick
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

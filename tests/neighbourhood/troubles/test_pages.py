@@ -14,7 +14,7 @@ from makers.troubles import Neighbourhood
 from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.lists.models import ServiceRating
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 FORM = "/c/FT-LH/matters/new"

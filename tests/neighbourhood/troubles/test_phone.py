@@ -10,8 +10,8 @@ from neighbourhood.test_pages import signed_in, text
 from makers.troubles import Neighbourhood
 from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.actions import Stranger
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.actions import Stranger
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:

@@ -11,13 +11,13 @@ from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview
 from micro_projects.deliberation.conduct.rules import GROUNDS
 from micro_projects.extensions import db
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.actions import Stranger
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.neighbourhood.lists import actions as lists
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

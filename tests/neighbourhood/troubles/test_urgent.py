@@ -24,16 +24,16 @@ from micro_projects.execution.funds import queries as funds
 from micro_projects.execution.project import actions as project_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.neighbourhood import queries
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.kernel.hooks import calls
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.proposals.proposal import urgent_actions
-from micro_projects.proposals.proposal.letters import NOT_RATIFIED
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.notifications import NOT_RATIFIED
 from micro_projects.proposals.proposal.queries import by_code, by_id
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run as verify
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

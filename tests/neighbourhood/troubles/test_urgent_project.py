@@ -14,12 +14,12 @@ from micro_projects.community.people.own_data import actions as own_data
 from micro_projects.execution.acceptance import rules as acceptance
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.calls import calls
-from micro_projects.neighbourhood import queries
+from micro_projects.kernel.hooks import calls
+from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.troubles import actions
 from micro_projects.proposals.similar.queries import similar
 from micro_projects.supervision.oversight.rules import CHECKS
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 CODE = "FT-LH-2026-001"

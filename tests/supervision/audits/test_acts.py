@@ -12,7 +12,7 @@ import pytest
 from flask import Flask
 
 import micro_projects
-from micro_projects.kernel.machine import Machine
+from micro_projects.kernel.state_machine import Machine
 from micro_projects.supervision.audits.acts.words import TOPICS, WORDS
 
 pytestmark = pytest.mark.integration

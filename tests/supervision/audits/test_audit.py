@@ -11,18 +11,18 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
 from makers.oversight import Watched
-from micro_projects.clockwork import tick
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits import actions, follow_up_actions, queries, rules, sample_actions
 from micro_projects.supervision.audits.flags import unmask_actions
 from micro_projects.supervision.audits.models import Audit, AuditSample, Unmasking
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 

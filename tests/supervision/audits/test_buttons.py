@@ -13,7 +13,7 @@ from micro_projects.community.people.actions import hold
 from micro_projects.execution.procurement import actions as procurement
 from micro_projects.supervision.audits import queries, sample_actions
 from micro_projects.supervision.oversight.findings import actions as findings
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

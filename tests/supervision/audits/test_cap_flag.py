@@ -11,7 +11,7 @@ from makers.proposals import TEXT
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions
 from micro_projects.supervision.audits.flags import queries as flag_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

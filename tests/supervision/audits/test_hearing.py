@@ -12,12 +12,12 @@ from makers import outages
 from makers.oversight import Watched
 from makers.pictures import picture
 from makers.visits import Visits
-from micro_projects.clockwork import tick
 from micro_projects.community.people import actions as people_actions
 from micro_projects.extensions import db
+from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits import queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

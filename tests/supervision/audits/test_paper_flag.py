@@ -6,7 +6,7 @@ import pytest
 
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import papers
 from support.voting import Story
 

@@ -20,7 +20,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.supervision.audits.flags import money_queries, shown
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.oversight.findings import queries as findings
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -13,7 +13,7 @@ from micro_projects.execution.contracts import variation_actions
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries, money_rules, rules, shown
 from micro_projects.supervision.audits.flags import queries as flag_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import answer_actions, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import Said
 from micro_projects.supervision.evaluations.desk import desk
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.crowd import at_once
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]

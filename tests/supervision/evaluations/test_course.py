@@ -17,9 +17,9 @@ from micro_projects.execution.project import page_queries
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.lot import Draw, redraw
-from micro_projects.neighbourhood.models import Matter
+from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.supervision.evaluations import checks, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

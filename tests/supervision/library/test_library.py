@@ -19,7 +19,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.library import actions, queries
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.supervision.library.rules import Measure
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.plain_sql import sql
 from support.statements import counted

@@ -11,7 +11,7 @@ from makers.visits import Visits
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.supervision.oversight import queries
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -16,13 +16,13 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.execution.ending import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_actions as seats
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded

@@ -15,7 +15,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import actions, queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -12,7 +12,7 @@ from micro_projects.execution.payments.actions import release_payment, return_pa
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 if TYPE_CHECKING:
     from makers.oversight import Watched

@@ -18,7 +18,7 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.visits import actions as visits
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 from support.leafing import leafed
 

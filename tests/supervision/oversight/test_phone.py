@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import PhoneEntry
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -8,17 +8,17 @@ from datetime import datetime, timedelta
 import pytest
 
 from makers.oversight import Watched
-from micro_projects import clockwork
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.letters.models import Letter
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server import scheduler
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import report_actions, report_queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -48,7 +48,7 @@ def test_everybody_reads_the_sheet_on_the_web_and_on_paper(works: Watched, clien
 
 
 def test_the_sheet_is_one_page_and_large_print_is_larger(works: Watched, client) -> None:
-    from micro_projects.web.typesetting import pages
+    from micro_projects.web.pdf.render import pages
 
     works.born()
     here = f"/projects/{works.code}/supervise/guide"
@@ -87,7 +87,7 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
     assert letters.unread(works.person(first)) == before + 2
-    assert "oversight.report" not in [job.name for job in clockwork.awake()]
+    assert "oversight.report" not in [job.name for job in scheduler.awake()]
     assert "没有写" in text(client.get(here))
     assert [one.name for one in report_queries.told(works.project.id)] == [name(works, first)]
     with pytest.raises(Refused) as caught, act() as now:
@@ -101,7 +101,7 @@ def test_each_is_asked_and_reminded_at_the_first_tick_when_it_is_due(works: Watc
     def done_at(at: datetime) -> int:
         works.clock.move_to(at)
         works.pass_days(0)
-        return len(clockwork.done_work("oversight.report"))
+        return len(scheduler.done_work("oversight.report"))
 
     def leaves(login: str) -> None:
         with act() as now:

@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.models import Supervision
 from micro_projects.supervision.oversight.supervisors import seat_queries, supervision_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 

@@ -10,19 +10,19 @@ from makers import projects as project_makers
 from makers.oversight import VOLUNTEERS, Watched
 from makers.projects import tied
 from makers.visits import Visits
-from micro_projects import clockwork
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.server import scheduler
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions
 from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.statements import counted
 from support.terms import leaves, takes_office
 
@@ -160,8 +160,8 @@ def test_nor_because_they_supervise_another_project_there(works: Watched) -> Non
 
 
 def test_a_tick_goes_through_the_seats_only_after_somebody_acted(works: Watched) -> None:
-    due_of = inspect.unwrap(clockwork.due_of)
-    (job,) = (one for one in clockwork.jobs() if one.name == "oversight.discharge")
+    due_of = inspect.unwrap(scheduler.due_of)
+    (job,) = (one for one in scheduler.jobs() if one.name == "oversight.discharge")
     first = works.drawn().seated()[0]
     assert due_of(job, works.now) == []
     with counted() as asked:

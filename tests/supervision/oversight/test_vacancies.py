@@ -21,7 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support import examined
 from support.desks import desk_lines
 

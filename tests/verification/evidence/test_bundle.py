@@ -24,15 +24,15 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.tree import Tree
 from micro_projects.verification.verifying.command import run as verify
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 from support.statements import counted
 
 pytestmark = pytest.mark.integration
 
 YEAR = "FT-LH/2026"
 PROJECT = "FT-LH-2026-001"
-RUN = "from micro_projects.commands import main; main()"
+RUN = "from micro_projects.cli.main import main; main()"
 LAW = "《中华人民共和国个人信息保护法》第四十七条"
 
 

@@ -38,7 +38,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence.commands import evidence
 from micro_projects.verification.evidence.refusals import NO_SIZE, NO_SUCH
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 

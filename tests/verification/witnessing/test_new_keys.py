@@ -27,7 +27,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.witnessing.answering import answer
 from micro_projects.verification.witnessing.memory import Memory
 from micro_projects.verification.witnessing.watching import look
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HEAD, KEY, HANDOVERS = "/log/QH/checkpoint", "/log/QH/key", "/log/QH/handovers"

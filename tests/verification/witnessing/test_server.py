@@ -21,8 +21,8 @@ from micro_projects.verification.witnessing.accepting import NotSigned
 from micro_projects.verification.witnessing.answering import answer
 from micro_projects.verification.witnessing.memory import Memory
 from micro_projects.verification.witnessing.watching import Seen, leave, look
-from micro_projects.web.acting import act
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.transactions import act
 
 pytestmark = pytest.mark.founded
 BASE = "http://127.0.0.1"

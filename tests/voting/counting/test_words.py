@@ -26,7 +26,7 @@ from micro_projects.voting.counting import (
 from micro_projects.voting.counting.purse import Outcome
 from micro_projects.voting.counting.why.explained import Course
 from micro_projects.voting.counting.words.texts import TIE_RULE, Voice, how, sentences, tie_sentence, told
-from micro_projects.web.language import in_english
+from micro_projects.web.i18n.locale import in_english
 
 pytestmark = pytest.mark.integration
 

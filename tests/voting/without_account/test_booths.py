@@ -18,13 +18,13 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.booths.actions import CheckedIn
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import checks as code_checks
-from micro_projects.voting.codes import letters as code_letters
+from micro_projects.voting.codes import notifications as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
@@ -32,8 +32,8 @@ from micro_projects.voting.codes.rules import CodeAccount, Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.voting import Story
 
@@ -315,7 +315,7 @@ def test_a_voided_round_takes_no_code(client: Client, voting: Story, shift: Boot
     typed(client, shift, code)
     with act() as now:
         result_actions.ask_void(moderator, voting.round, "roll", "名册少了一栋楼。", now)
-        answers.void_decided(voting.round.id, "carry", moderator, now)
+        hooks.void_decided(voting.round.id, "carry", moderator, now)
     assert cast(client, shift, voting.codes[0])[0] == 409
     assert typed(client, shift, code)[0] == 409
     with pytest.raises(Refused) as caught:

@@ -12,8 +12,8 @@ from micro_projects.voting import week
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.papers import entry_of
 from support.voting import Story

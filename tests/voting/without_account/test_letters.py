@@ -21,7 +21,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting import answers
+from micro_projects.voting import hooks
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import checks as code_checks
 from micro_projects.voting.codes import printing as code_printing
@@ -31,7 +31,7 @@ from micro_projects.voting.codes.models import CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.voting import Story
 
@@ -361,7 +361,7 @@ def test_a_voided_round_takes_no_code(client: Client, voting: Story, letter: str
     typed(client, letter)
     with act() as now:
         result_actions.ask_void(moderator, voting.round, "roll", "名册少了一栋楼。", now)
-        answers.void_decided(voting.round.id, "carry", moderator, now)
+        hooks.void_decided(voting.round.id, "carry", moderator, now)
     assert voting.round.state == "void"
     status, page = cast(client, a)
     assert (status, "这张选票没有计入" in page) == (409, True)

@@ -13,7 +13,7 @@ from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.statements import counted
 from support.voting import Story

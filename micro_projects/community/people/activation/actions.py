@@ -13,18 +13,18 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
-from micro_projects.community.people.activation.letters import RENEWED
 from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.activation.notifications import RENEWED
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in.two_step_actions import forget as forget_two_step
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 HOLDER = Actor(None, "持开通单的人")  # zh only
 

@@ -13,7 +13,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in import two_step_views
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
 
 
 def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:

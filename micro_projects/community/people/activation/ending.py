@@ -9,20 +9,20 @@ from sqlalchemy import ColumnElement, select, update
 
 from micro_projects.community.people import office_queries, queries
 from micro_projects.community.people.activation import queries as codes
-from micro_projects.community.people.activation.letters import (
+from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.activation.notifications import (
     CHANGE_PASSWORD,
     ENDED_WITH_OFFICE,
     NEEDS_CODE,
     NEEDS_WAY_IN,
     PASSWORD_ENDED,
 )
-from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.web.sentence import say
+from micro_projects.kernel.hooks import calls
+from micro_projects.web.i18n.messages import say
 
 _AT_ONCE = 500
 

@@ -15,12 +15,12 @@ from micro_projects.community.people.activation.rules import GROUP, LIFE
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import base32
-from micro_projects.kernel.domain import readable
-from micro_projects.web import paper
-from micro_projects.web.language import binding
-from micro_projects.web.seats import seat
-from micro_projects.web.show import last_minute
-from micro_projects.web.typesetting import drawn_code, typeset
+from micro_projects.kernel.hostnames import readable
+from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.locale import binding
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.render import drawn_code, typeset
 
 ADDRESS = "/activate"
 """Short, because it is typed from paper."""
@@ -34,7 +34,7 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
     names, logins = queries.secrets(list(drawn), "name"), codes.logins(list(drawn))
     found = codes.whereabouts(list(drawn), now)
     with binding():
-        data = {**paper.frame(_("开通账号"), place.name, ""), **_said(now)}
+        data = {**documents.frame(_("开通账号"), place.name, ""), **_said(now)}
         data["slips"] = [
             _slip(names.get(person_id, ""), logins.get(person_id, ""), code)
             | {"to": _to(found.get(person_id))}

@@ -18,10 +18,10 @@ from micro_projects.community.people.models import Account, Person, PersonSecret
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.statements import another
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def mac(code: str) -> bytes:

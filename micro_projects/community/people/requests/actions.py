@@ -26,11 +26,11 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")

@@ -7,7 +7,7 @@ from wtforms import SelectField, StringField, SubmitField
 
 from micro_projects.tables import kinds
 from micro_projects.web.forms import Form, at_most, narrow, required
-from micro_projects.web.tables import Reads
+from micro_projects.web.import_feedback import Reads
 
 _OFF = {"autocomplete": "off", "spellcheck": "false"}
 _TEL = {"autocomplete": "tel", "inputmode": "tel"}

@@ -17,9 +17,9 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, in_or_below
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:

@@ -15,7 +15,6 @@ from typing import TypeVar
 
 from sqlalchemy import func, select
 
-from micro_projects import bulk
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, renewal_actions, sealing, seen
 from micro_projects.community.people.roll.comparing import Renewal
@@ -23,11 +22,12 @@ from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import TAKEN_OVER, UNDER_WAY
 from micro_projects.community.people.roll.sealing import Ahead, Ready
 from micro_projects.community.places.models import Place
+from micro_projects.compat.keywords import renamed
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.renamed import renamed
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 AT_ONCE = 1000
 """So many changes are done in one act; more by a chain of acts."""

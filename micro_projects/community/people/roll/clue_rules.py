@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cache
 from unicodedata import normalize
 
-from micro_projects.kernel.contacts import RESIDENT_ID
+from micro_projects.kernel.pii import RESIDENT_ID
 
 _NUMBERS = re.compile(r"[0-9]+")
 _HAN = re.compile(r"[㐀-鿿豈-﫿\U00020000-\U0003ffff]")

@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from sqlalchemy import delete, exists, select, update
 
-from micro_projects import bulk
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import clue_rules, seen
 from micro_projects.community.people.roll.clue_rules import Known
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.community.people.sealed_queries import sealed_fields
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 
 OPENED = ("name", "phone", "national_id")

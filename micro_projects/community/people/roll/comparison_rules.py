@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 
 from micro_projects.community.people.roll.clue_rules import PART, part_of, plain
 from micro_projects.community.people.roll.rules import RollLine, is_none
-from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.refusal import N_
+from micro_projects.tables.rows import Fault
 
 NO_NUMBER = N_("没有证件号码，名册上也没有同名同户的人；新列入的居民要填证件号码。")
 NUMBER_OF_ANOTHER = N_(

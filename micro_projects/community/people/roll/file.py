@@ -16,13 +16,13 @@ from micro_projects.community.people.roll.table import DOORS, HOME, ROLL, WITH_H
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.naming import usual
-from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.columns import plain
 from micro_projects.tables.kinds import compact
-from micro_projects.web.show import ZONE
-from micro_projects.web.tables import FIRST, Shown, shown
-from micro_projects.web.tables import fault as fault_said
+from micro_projects.tables.rows import Fault, Row
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.import_feedback import FIRST, Shown, shown
+from micro_projects.web.import_feedback import fault as fault_said
 
 SAMPLE = ROLL.sample
 BESIDE = N_(

@@ -12,9 +12,9 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.roll.resident_rules import WHY_NUMBER
 from micro_projects.tables import kinds
+from micro_projects.web.formatting import named
 from micro_projects.web.forms import Form, at_most, required
-from micro_projects.web.show import named
-from micro_projects.web.tables import Reads
+from micro_projects.web.import_feedback import Reads
 
 _OFF = {"autocomplete": "off", "spellcheck": "false"}
 

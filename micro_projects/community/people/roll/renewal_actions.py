@@ -11,7 +11,6 @@ from typing import Any, cast
 
 from sqlalchemy import Table, bindparam, delete, update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.activation import ending
@@ -21,13 +20,14 @@ from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.roll.rules import ROLL_MOVED
 from micro_projects.community.people.roll.sealing import Ahead, Mended, Newcomer, Ready
 from micro_projects.community.people.vault import MASTER_VERSION
+from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 NOT_IN_FILE = N_("不在新导入的名册里")
 MOVED_AWAY = N_("迁到别的社区")

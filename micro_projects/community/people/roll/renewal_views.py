@@ -26,13 +26,13 @@ from micro_projects.community.people.roll.rules import (
 from micro_projects.community.people.roll.table import ROLL
 from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.kernel.text import public_name
+from micro_projects.tables.rows import Fault
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
-from micro_projects.web.acting import act, me, now
-from micro_projects.web.refusals import lines
-from micro_projects.web.tables import Asked, asked, note, told
+from micro_projects.web.errors import lines
+from micro_projects.web.import_feedback import Asked, asked, note, told
+from micro_projects.web.transactions import act, me, now
 
 MOST_FAULTS = 200
 """How many bad lines a page shows; the file is refused whole either way."""

@@ -16,7 +16,7 @@ from micro_projects.community.people.roll.sealing import Ready
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 TRIES = 10
 

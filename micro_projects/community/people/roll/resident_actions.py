@@ -18,11 +18,11 @@ from micro_projects.community.people.roll import clues, households, resident_rul
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.text import public_name
 from micro_projects.web.access import permit
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from datetime import date
 
 from micro_projects.community.people.roll.table import HOME, ROLL
-from micro_projects.kernel.contacts import RESIDENT_ID
-from micro_projects.kernel.csv_file import Fault, Row
+from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.tables.kinds import compact, says_none
+from micro_projects.tables.rows import Fault, Row
 
 COLUMNS, NEEDED = ROLL.headings, ROLL.needed
 OF_AGE = 18

@@ -13,7 +13,7 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.sign_in import city_actions, city_identity, two_step_views
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import act
 
 NEXT = "after_city"
 VOUCHED = Actor(None, "统一身份认证的人")  # zh only

@@ -18,15 +18,15 @@ from micro_projects.community.people.sign_in import two_step_actions as steps
 from micro_projects.community.people.sign_in import two_step_rules as rules
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.domain import readable
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, counting, me, now, real_now
-from micro_projects.web.handed import by_browser, hand, handed
-from micro_projects.web.refusals import lines, words
+from micro_projects.web.errors import lines, words
+from micro_projects.web.pdf.render import drawn_secret
+from micro_projects.web.secret_flash import by_browser, hand, handed
 from micro_projects.web.security import same_site
-from micro_projects.web.typesetting import drawn_secret
+from micro_projects.web.transactions import act, counting, me, now, real_now
 
 HALF = "half_signed_in"
 

@@ -30,8 +30,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import AgendaDue, fill, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import AgendaDue, fill, say
 
 SET_TITLE = N_("设立常务委员会（%(code)s）")
 SET_TEXT = N_(

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found, require
 

@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Executable, Select, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.committee.models import (
     CommitteeMember,
     CommitteePurpose,
@@ -21,7 +22,6 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 MOST_SESSIONS = 50
 """That the committee's page lists; the council's list has them all."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from datetime import date
 
-from micro_projects.kernel.machine import Machine, step
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import Machine, step
 
 COMMITTEE = Machine(
     "standing_committee",

@@ -8,14 +8,14 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import select
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.db import bulk
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.convening import rules as convening_rules
@@ -31,15 +31,15 @@ from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import days_ahead
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.proposals.proposal import letters as proposal_letters
+from micro_projects.proposals.proposal import notifications as proposal_letters
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import AgendaDue, Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
 
 CALLED = N_("居民议事会会议%(session)s定于%(at)s在%(venue)s召开，议程共%(items)d项，居民可以旁听。")
 CANCELLED = N_("居民议事会会议%(session)s取消：%(reason)s")
@@ -215,7 +215,7 @@ def add_items(
     db.session.add_all(items)
     db.session.flush()
     _tell_authors(session, due, now)
-    pass_on_to_appellants(session, items, letters.TELL_OF_SESSION, now)
+    pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     return items
 
 
@@ -223,7 +223,7 @@ def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: dateti
     """Whose proposal the council will speak about may come and speak for it."""
     authors = interested.in_any(d.due.subject for d in due if d.due.subject.kind == "proposal")
     starts = {"moment": session.starts_at.isoformat()}
-    told = Sentence(letters.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
+    told = Sentence(notifications.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
     inbox.send(sorted(authors), told, url(session), now)
 
 
@@ -266,7 +266,7 @@ def _tell_called(
     starts = {"moment": session.starts_at.isoformat()}
     inbox.send(
         (m.person_id for m in members),
-        Sentence(letters.CALLED, {"session": session.code, "at": starts, "venue": session.venue}),
+        Sentence(notifications.CALLED, {"session": session.code, "at": starts, "venue": session.venue}),
         url(session),
         now,
     )
@@ -326,8 +326,12 @@ def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> 
     journal.move(session, rules.SESSION, "cancel", by=by, at=now)
     told = {"session": session.code, "reason": reason}
     inbox.send(
-        concerned(session), say(letters.CANCELLED, **told, instead=True), url(session), now, at_once=True
+        concerned(session),
+        say(notifications.CANCELLED, **told, instead=True),
+        url(session),
+        now,
+        at_once=True,
     )
     items = db.session.scalars(select(AgendaItem).filter_by(session_id=session.id, state="waiting")).all()
-    pass_on_to_appellants(session, items, letters.TELL_OF_CANCELLING, now)
+    pass_on_to_appellants(session, items, notifications.TELL_OF_CANCELLING, now)
     disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": said(reason)})

@@ -7,7 +7,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.convening.actions import (
@@ -27,8 +27,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import days_ahead
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence
 
 MOVED = N_("居民议事会会议%(session)s改到%(at)s在%(venue)s召开，议程和材料不变。原因：%(reason)s")
 
@@ -63,8 +63,8 @@ def move(
         "reason": reason,
     }
     members = member_queries.members_of(session)
-    inbox.send(concerned(session), Sentence(letters.MOVED, told | {"instead": True}), url(session), now)
+    inbox.send(concerned(session), Sentence(notifications.MOVED, told | {"instead": True}), url(session), now)
     items = items_of(session)
-    pass_on_to_appellants(session, items, letters.TELL_OF_SESSION, now)
+    pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     facts = called_facts(session, items, len(members))
     disclose_about(session, "session.called", Sentence(MOVED, told), now, facts)

@@ -13,31 +13,31 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.web import paper
 from micro_projects.web.access import allow
-from micro_projects.web.paper import Data, Document
-from micro_projects.web.show import moment
+from micro_projects.web.formatting import moment
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Data, Document
 
 
 @bp.get("/sessions/<code>/agenda.pdf")
 @allow("session.read")
 def agenda_pdf(code: str) -> Any:
     """The agenda on paper."""
-    return paper.printed(lambda: _agenda(code), f"{code}-agenda")
+    return documents.printed(lambda: _agenda(code), f"{code}-agenda")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet.pdf")
 @allow("session.read")
 def sign_in_sheet(code: str) -> Any:
     """The sheet that members sign at the door."""
-    return paper.printed(lambda: _sign_in(code), f"{code}-sign-in")
+    return documents.printed(lambda: _sign_in(code), f"{code}-sign-in")
 
 
 @bp.get("/sessions/<code>/minutes.pdf")
 @allow("session.read")
 def minutes_sheet(code: str) -> Any:
     """The minutes on paper."""
-    return paper.printed(lambda: _minutes(code), f"{code}-minutes")
+    return documents.printed(lambda: _minutes(code), f"{code}-minutes")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet")
@@ -55,7 +55,7 @@ def minutes_sheet_before(code: str) -> Any:
 
 
 def _when_and_where(session: CouncilSession, members: int = 0) -> Data:
-    return paper.facts(
+    return documents.facts(
         [
             (_("会议"), session.code),
             (_("时间"), moment(session.starts_at)),
@@ -82,7 +82,7 @@ def _agenda(code: str) -> Document:
         for item in items
     ]
     pieces = [
-        paper.lead(
+        documents.lead(
             _(
                 "会议定于%(at)s在%(venue)s召开，共%(n)d项议题，居民可以旁听。",
                 at=moment(session.starts_at),
@@ -91,9 +91,9 @@ def _agenda(code: str) -> Document:
             )
         ),
         _when_and_where(session),
-        paper.heading(_("议程")),
-        paper.numbered(texts, motions),
-        paper.prose(_("与某一项有利害关系的成员，请在这一项开始前说明并回避。")),
+        documents.heading(_("议程")),
+        documents.numbered(texts, motions),
+        documents.prose(_("与某一项有利害关系的成员，请在这一项开始前说明并回避。")),
     ]
     return Document(_("居民议事会会议议程"), place.name, code, session.convened_at, pieces)
 
@@ -110,10 +110,10 @@ def _sign_in(code: str) -> Document:
     ]
     rows = [[n, m.name, m.seat, "", ""] for n, m in enumerate(members, 1)]
     pieces = [
-        paper.lead(_("请本人签名，不能代签；与某一项有利害关系的，写明回避第几项。")),
+        documents.lead(_("请本人签名，不能代签；与某一项有利害关系的，写明回避第几项。")),
         _when_and_where(session, members=len(members)),
-        paper.table("", columns, rows, by_hand=True),
-        paper.table(
+        documents.table("", columns, rows, by_hand=True),
+        documents.table(
             _("旁听"),
             [(_("序号"), "text"), (_("姓名"), "blank"), (_("签名"), "blank")],
             [[n, "", ""] for n in range(1, session.observers + 1)],
@@ -133,19 +133,19 @@ def _minutes(code: str) -> Document:
     ]
     signers = member_queries.signers(session, minutes.round)
     drafted = session.state == "minutes_drafted"
-    late = [paper.prose(_("未按期签署"))] if wording.is_late(minutes, drafted) else []
+    late = [documents.prose(_("未按期签署"))] if wording.is_late(minutes, drafted) else []
     pieces = [
-        paper.lead(wording.standing(minutes, drafted)),
+        documents.lead(wording.standing(minutes, drafted)),
         *late,
         _when_and_where(session),
-        paper.numbered(paragraphs, notes),
+        documents.numbered(paragraphs, notes),
     ]
     if signers:
         rows = [[_part(line), line.name, moment(line.at) if line.at else ""] for line in signers]
         columns = [(_("身份"), "text"), (_("姓名"), "text"), (_("签署"), "text")]
         pieces += [
-            paper.table(_("签署"), columns, rows),
-            paper.signatures([f"{_part(line)} {line.name}" for line in signers]),
+            documents.table(_("签署"), columns, rows),
+            documents.signatures([f"{_part(line)} {line.name}" for line in signers]),
         ]
     dated = minutes.stood_at or minutes.drafted_at
     return Document(_("居民议事会会议纪要"), place.name, code, dated, pieces)

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.convening.actions import (
     DueMotion,
     add_items,
@@ -28,11 +28,11 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import ProposalVersion
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, say
 
 SUPPLEMENTED = N_("居民议事会会议%(session)s补充%(items)d项议题，会议时间和地点不变。")
 
@@ -59,7 +59,7 @@ def supplement(
     journal.write(by, "session.supplement", session.ref, now, items=[i.number for i in items])
     find_all_recusals(session, items, now)
     members = member_queries.members_of(session)
-    told = say(letters.SUPPLEMENTED, session=session.code)
+    told = say(notifications.SUPPLEMENTED, session=session.code)
     inbox.send((m.person_id for m in members), told, url(session), now, at_once=True)
     sentence = say(SUPPLEMENTED, session=session.code, items=len(items))
     facts: dict[str, object] = {"agenda": agenda_facts(items), "starts_at": session.starts_at.isoformat()}

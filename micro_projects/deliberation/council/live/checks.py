@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.sessions.models import Attendance, Coun
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.finding import Finding
+from micro_projects.kernel.check_result import Finding
 
 CHECK = "sessions as seen"
 

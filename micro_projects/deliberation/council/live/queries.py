@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from sqlalchemy import Select, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 
 def without_quorum() -> Sequence[CouncilSession]:

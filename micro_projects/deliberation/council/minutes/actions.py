@@ -13,7 +13,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people.queries import actor
 from micro_projects.community.places import queries as places
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.minutes import drafting, drafting_record
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
@@ -29,12 +29,12 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
 from micro_projects.kernel.clock import rounded_up
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import may, permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 LOT_PURPOSE = "signers"
 DICE = "会场当众掷六次骰子，依次记下点数"  # zh only
@@ -84,7 +84,7 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     _add_signer(minutes, session.chair_id, "chair")
     journal.move(session, rules.SESSION, "draft", by=by, at=now)
     people = [*hall.came, session.chair_id]
-    told = say(letters.DRAFTED, session=session.code, until=minutes.due_at)
+    told = say(notifications.DRAFTED, session=session.code, until=minutes.due_at)
     inbox.send(people, told, f"/sessions/{session.code}/minutes", now)
     if len(_drawable(hall, minutes)) <= rules.SIGNERS:
         _signers_are(session, minutes, _drawable(hall, minutes), now)
@@ -152,7 +152,7 @@ def signers_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime)
 def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int], now: datetime) -> None:
     for person in people:
         _add_signer(minutes, person, "member")
-    told = say(letters.SIGN, session=session.code, until=minutes.due_at)
+    told = say(notifications.SIGN, session=session.code, until=minutes.due_at)
     inbox.send(people, told, f"/sessions/{session.code}/minutes", now)
 
 
@@ -327,7 +327,10 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         attachments={"minutes": ("text/plain", text_of(minutes, corrections).encode())},
     )
     inbox.send(
-        hall.came, say(letters.MINUTES_STOOD, session=session.code), f"/sessions/{session.code}/minutes", now
+        hall.came,
+        say(notifications.MINUTES_STOOD, session=session.code),
+        f"/sessions/{session.code}/minutes",
+        now,
     )
     calls.emit("minutes_stood", "session", session, decided, by, now)
 

@@ -13,8 +13,8 @@ from micro_projects.deliberation.council.minutes.drafting_record import Record
 from micro_projects.deliberation.council.sessions.hall import choice_of
 from micro_projects.deliberation.council.sessions.models import Attendance
 from micro_projects.deliberation.council.sessions.wording import kept
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 Paragraph: TypeAlias = list[dict[str, Any]]
 """A list of kept sentences (`wording.kept`)."""

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.sessions.hall import Hall
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
 from micro_projects.deliberation.council.speaking.models import Speech
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 
 def items(record: Record) -> Iterator[list[Sentence]]:

@@ -23,10 +23,10 @@ from micro_projects.deliberation.council.sessions.wording import facts_of
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import AgendaDue, Sentence, fill, say
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, fill, say
 
 DEFER = N_("本件顺延到下次会议再议。")
 REFER = N_("本件不作为提案表决，转为诉求交有关单位办理。")

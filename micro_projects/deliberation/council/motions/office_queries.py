@@ -16,8 +16,8 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.deliberation.council.sessions.rules import REVIEWS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.hooks import calls
+from micro_projects.web.formatting import ZONE
 
 EITHER = "either"
 """What is barred to somebody with an interest."""

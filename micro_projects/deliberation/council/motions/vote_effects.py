@@ -23,12 +23,12 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.proposals.proposal import letters
+from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, fill, say
+from micro_projects.web.i18n.messages import Sentence, fill, say
 
 TO_RESIDENTS = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接进入商议公开。"
@@ -76,7 +76,7 @@ def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: dateti
         calls("motion_decided", item.purpose, item.subject_id, "to_residents", by, now)
     elif item.purpose == APPEAL:
         appealed = db.session.get_one(Proposal, item.subject_id)
-        letters.send([appealed.author_id], letters.APPEAL_PASSED_ON, appealed, now, until=until)
+        notifications.send([appealed.author_id], notifications.APPEAL_PASSED_ON, appealed, now, until=until)
     return act
 
 

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.motions import vote_actions, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me
+from micro_projects.web.transactions import act, me
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/call")

@@ -7,7 +7,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.observers.models import SessionObserver
 from micro_projects.deliberation.council.seats import member_queries
@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ON_ROLL, permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 OPEN = ("convened", "checking_in")
 """Until the session is opened one may sign up."""
@@ -57,7 +57,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     journal.write(by, "observer.cancel", session.ref, now, on_behalf_of=behalf)
     next_one = next((o for o in known if o.seat is None), None)
     if mine.seat is not None and next_one is not None:
-        told = say(letters.OBSERVER_SEAT, session=session.code)
+        told = say(notifications.OBSERVER_SEAT, session=session.code)
         inbox.send([next_one.row.person_id], told, url(session), now, at_once=True)
 
 

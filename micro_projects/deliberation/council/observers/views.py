@@ -16,13 +16,13 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.forms import Counter
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
-from micro_projects.web import paper
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import act, me
-from micro_projects.web.answering import handle_form
-from micro_projects.web.paper import Document
-from micro_projects.web.refusals import lines
-from micro_projects.web.show import moment
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import moment
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
+from micro_projects.web.transactions import act, me
 
 
 @bp.post("/sessions/<code>/observe")
@@ -74,7 +74,7 @@ def observers(code: str) -> Any:
 def observers_sheet(code: str) -> Any:
     """The list on paper, to be signed at the door."""
     _seen_by_me(code)
-    return paper.printed(lambda: _sheet(code), f"{code}-observers")
+    return documents.printed(lambda: _sheet(code), f"{code}-observers")
 
 
 def _seen_by_me(code: str) -> tuple[CouncilSession, Place]:
@@ -96,8 +96,12 @@ def _sheet(code: str) -> Document:
         (_("签名"), "blank"),
     ]
     pieces = [
-        paper.facts([(_("会议"), code), (_("时间"), moment(session.starts_at)), (_("地点"), session.venue)]),
-        paper.table("", columns, rows, by_hand=True),
-        paper.prose(_("有席位的先入座；开会时还空着的席位，按候补的先后入座。名单只供门口核对，不公开。")),
+        documents.facts(
+            [(_("会议"), code), (_("时间"), moment(session.starts_at)), (_("地点"), session.venue)]
+        ),
+        documents.table("", columns, rows, by_hand=True),
+        documents.prose(
+            _("有席位的先入座；开会时还空着的席位，按候补的先后入座。名单只供门口核对，不公开。")
+        ),
     ]
     return Document(_("旁听签到表"), place.name, code, session.convened_at, pieces)

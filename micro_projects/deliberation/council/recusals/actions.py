@@ -25,7 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CHALLENGED = N_(
     "有人提出您应当在会议%(session)s第%(item)d项回避；您可以自己登记回避，不登记的，开议时由会议先表决。"

@@ -16,12 +16,12 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal import interested
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey, RollEntry
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.rules import At, ground_of, is_near
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
-from micro_projects.statements import built_once
 
 Pair = tuple[int, int]
 

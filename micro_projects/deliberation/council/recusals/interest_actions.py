@@ -21,8 +21,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 CHANGED = N_("议事会成员%(name)s更新了利害关系申报，现有%(n)d条，供大家判断哪些议题应当回避。")
 

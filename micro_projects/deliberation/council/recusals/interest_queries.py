@@ -12,11 +12,11 @@ from sqlalchemy import Executable, or_, select
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.interest_rules import NO_INTEREST
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 
 class Declared(NamedTuple):

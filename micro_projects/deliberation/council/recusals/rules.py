@@ -5,8 +5,8 @@ from __future__ import annotations
 from math import asin, cos, radians, sin, sqrt
 from typing import NamedTuple
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 CHALLENGE = Machine(
     "recusal_challenge",

@@ -10,7 +10,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
@@ -21,8 +21,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import NOT_ON_ROLL, permit
-from micro_projects.web.sentence import Sentence, say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import Sentence, say
 
 REACHED = {
     MEMBERS: N_("%(signed)d名议事会成员（五分之一以上）要求就“%(topic)s”开会，召集人应在%(until)s前召集。"),
@@ -107,7 +107,7 @@ def _reach(by: Actor, requirement: Requirement, signed: int, now: datetime) -> N
     journal.move(requirement, rules.REQUIREMENT, "reach", by=by, at=now, signed=signed)
     moderators = people.holders(requirement.path, now, ["moderator"])
     place = db.session.get_one(Place, requirement.place_id)
-    letter = letters.REQUIRED if requirement.by == MEMBERS else letters.REQUIRED_BY_RESIDENTS
+    letter = notifications.REQUIRED if requirement.by == MEMBERS else notifications.REQUIRED_BY_RESIDENTS
     inbox.send(
         (m.person_id for m in moderators), say(letter, until=until), f"/c/{place.code}/sessions/new", now
     )

@@ -18,7 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 MADE = N_("居民议事会设第%(number)d席：%(seat)s。")
 OVERDUE = N_(

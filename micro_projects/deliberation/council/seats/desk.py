@@ -10,7 +10,7 @@ from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 DECLARE = N_("申报您的利害关系：现在公开的名单里写着“尚未申报”")
 CHALLENGED = N_("有人提出您在会议%(session)s第%(item)d项应当回避：请看是否自己回避")

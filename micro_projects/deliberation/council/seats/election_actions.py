@@ -28,8 +28,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 ANNOUNCED = N_(
     "居民议事会第%(number)d席（%(seat)s）补选定于%(on)s在%(venue)s举行，候选人%(n)d人，居民可以到场监督。"

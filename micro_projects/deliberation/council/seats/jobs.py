@@ -16,8 +16,8 @@ from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacanc
 from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job, require_due
+from micro_projects.web.formatting import ZONE
 
 
 def _day(now: datetime) -> date:

@@ -23,11 +23,11 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.facts.own_parts import person
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 SEATED = N_("%(name)s担任居民议事会第%(number)d席（%(seat)s）成员，任期从%(since)s开始。")
 LEFT = {

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, Select, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import (
@@ -19,7 +20,6 @@ from micro_projects.deliberation.council.sessions.models import (
 )
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
 
 
 def members_of(session: CouncilSession) -> list[Member]:

@@ -12,6 +12,7 @@ from micro_projects.community.journal.waiting import Day
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, secrets
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.deliberation.council.seats.models import (
     ByElection,
     Candidate,
@@ -22,7 +23,6 @@ from micro_projects.deliberation.council.seats.models import (
 from micro_projects.deliberation.council.seats.rules import LATEST, NO_BY_ELECTION, NO_SEAT
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, in_or_below
 
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:

@@ -8,8 +8,8 @@ from dataclasses import replace
 from datetime import date, timedelta
 
 from micro_projects.kernel import lot
-from micro_projects.kernel.machine import Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import Machine, step
 
 BY_ELECTION = Machine(
     "by_election",

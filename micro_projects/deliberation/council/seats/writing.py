@@ -15,7 +15,7 @@ from micro_projects.disclosure.log.disclosing import disclose, has_log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 VACANT = N_("居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选应在%(due)s前完成。")
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from flask import current_app
 
 from micro_projects.extensions import once_written
-from micro_projects.kernel import kept_file
+from micro_projects.kernel import atomic_file
 from micro_projects.kernel.key_pairs import KeyPairs
 from micro_projects.kernel.sealing import PrivateKey
 
@@ -35,4 +35,4 @@ def slip_mac(key: PrivateKey, code: str) -> bytes:
 def destroy_after_commit(public_key: bytes) -> None:
     """The vote ends with this act: once that is written for good, its key goes; not when it is rolled back."""
     file = pairs().path(public_key)
-    once_written(lambda: kept_file.shred(file))
+    once_written(lambda: atomic_file.shred(file))

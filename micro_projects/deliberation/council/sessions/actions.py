@@ -9,7 +9,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
-from micro_projects.deliberation.council import letters, refusals
+from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.live import refusals as live_refusals
 from micro_projects.deliberation.council.live.now import in_session
@@ -31,7 +31,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import AgendaDue, Sentence, say
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
 
 ADJOURNED = N_(
     "居民议事会会议%(session)s因人数不足休会：应到%(base)d人，法定人数%(needed)d人，到会%(present)d人；"
@@ -283,7 +283,7 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     """Two in a row without quorum: the sub-district may call a third."""
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
-    told = say(letters.THIRD, place=place.name)
+    told = say(notifications.THIRD, place=place.name)
     form = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
     inbox.send((o.person_id for o in officers), told, form, now, at_once=True)
 

@@ -22,8 +22,8 @@ from wtforms.validators import Optional
 from micro_projects.deliberation.council.refusals import FOR_WHOM
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.refusal import require
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, at_most, narrow, public, required
-from micro_projects.web.show import ZONE
 
 
 class AddMember(Form):

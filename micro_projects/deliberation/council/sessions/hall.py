@@ -13,6 +13,7 @@ from sqlalchemy import CompoundSelect, Select, literal, select, union_all
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.seats import member_queries
@@ -31,8 +32,7 @@ from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.deliberation.council.sessions.rules import Count
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.extensions import db
-from micro_projects.statements import built_once
-from micro_projects.web.sentence import fill
+from micro_projects.web.i18n.messages import fill
 
 PENDING = ("moved", "seconded", "voting")
 DECISIVE = ("main", "defer", "refer")

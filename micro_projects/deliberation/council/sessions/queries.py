@@ -14,6 +14,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.minutes.models import Minutes, Suggestion
 from micro_projects.deliberation.council.refusals import NO_ITEM, NO_SESSION
 from micro_projects.deliberation.council.sessions import statements
@@ -44,8 +45,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import told_apart
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 LIVE = ("convened", "checking_in", "open")
 

@@ -8,12 +8,12 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, Select, func, select
 
+from micro_projects.db.query_cache import built_once, fixed
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import (
     CouncilSession,
 )
 from micro_projects.extensions import db
-from micro_projects.statements import built_once, fixed
 
 
 def requirements(place_id: int) -> list[tuple[Requirement, int]]:

@@ -7,8 +7,8 @@ from fractions import Fraction
 from math import ceil
 from typing import NamedTuple
 
-from micro_projects.kernel.machine import CLOCK, Machine, step
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 SESSION = Machine(
     "session",

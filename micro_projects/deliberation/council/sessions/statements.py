@@ -12,10 +12,10 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.minutes.models import Signature, Signer
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.deliberation.council.sessions.models import Attendance, CouncilMember, CouncilSession
-from micro_projects.statements import built_once
 
 
 @built_once

@@ -11,9 +11,9 @@ from flask_babel import gettext as _
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel import canonical
-from micro_projects.web.language import language
-from micro_projects.web.sentence import Sentence, fill
-from micro_projects.web.show import last_minute
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.messages import Sentence, fill
 
 
 def facts_of(sentence: Sentence) -> str:

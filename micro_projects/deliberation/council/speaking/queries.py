@@ -10,14 +10,14 @@ from datetime import datetime
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.live.refusals import NO_SPEECH
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.deliberation.council.speaking.rules import Asked, in_order
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 @dataclass(frozen=True, slots=True)

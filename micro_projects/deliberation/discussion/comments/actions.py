@@ -9,7 +9,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.conduct import actions as conduct_actions
 from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.discussion import letters, rules
+from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import queries
 from micro_projects.deliberation.discussion.comments import rules as own_rules
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
@@ -39,7 +39,7 @@ def comment(
     row = _say(by, proposal, stance, None, words, now, entry)
     put_beside(by, proposal, "comment", row.id, photo, now)
     if row.author_id != proposal.author_id:
-        letters.send([proposal.author_id], letters.COMMENTED, proposal, now)
+        notifications.send([proposal.author_id], notifications.COMMENTED, proposal, now)
     return row
 
 
@@ -59,7 +59,7 @@ def reply(
     require(not queries.is_hidden(parent.id), own_rules.COMMENT_HIDDEN)
     row = _say(by, proposal, "", parent.id, words, now, entry)
     if row.author_id != parent.author_id:
-        letters.send([parent.author_id], letters.REPLIED, proposal, now)
+        notifications.send([parent.author_id], notifications.REPLIED, proposal, now)
     return row
 
 

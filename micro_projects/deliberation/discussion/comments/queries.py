@@ -10,6 +10,7 @@ from sqlalchemy import Executable, Select, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.rules import Hidden, Said
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
@@ -17,7 +18,6 @@ from micro_projects.deliberation.discussion.comments.rules import NO_COMMENT
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import another, built_once
 
 REPLIES_SHOWN = 10
 """Of each thread in the list; all of them are on the thread's own page."""

@@ -26,7 +26,7 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.deliberation.discussion.questions import rules as question_rules
 from micro_projects.deliberation.discussion.questions.actions import may_answer
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.word_diff import changes
 from micro_projects.proposals.proposal import page_queries as proposal_pages
@@ -36,9 +36,9 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.page_queries import Sheet
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, adding, me, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import lines
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.transactions import act, adding, me, me_or_none, now
 
 NO_STANCE = "none"
 """What the address calls comments without a stance."""

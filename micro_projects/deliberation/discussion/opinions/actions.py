@@ -9,7 +9,7 @@ from datetime import datetime
 from micro_projects.community.files.models import File
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
-from micro_projects.deliberation.discussion import letters, rules
+from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
@@ -25,7 +25,7 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_vote
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 SAID = {
     ("legality", True): N_(
@@ -120,8 +120,8 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
     journal.write(by, "deliberation.overdue", proposal.ref, now, step=what, until=until.isoformat())
     roles = ("officer", "moderator") if what == "opinion" else ("officer",)
     told = [h.person_id for h in people.holders(proposal.path, now, roles)]
-    letter = letters.OPINION_LATE if what == "opinion" else letters.LEGALITY_LATE
-    letters.send([proposal.author_id, *told], letter, proposal, now)
+    letter = notifications.OPINION_LATE if what == "opinion" else notifications.LEGALITY_LATE
+    notifications.send([proposal.author_id, *told], letter, proposal, now)
     disclose_about(
         proposal,
         "proposal.overdue",
@@ -165,7 +165,7 @@ def _write(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinio
     kept = given.file_ids[: opinion_rules.MOST_FILES]
     db.session.add_all(OpinionFile(opinion_id=row.id, file_id=file) for file in kept)
     db.session.flush()
-    letters.send([proposal.author_id], letters.OPINION, proposal, now)
+    notifications.send([proposal.author_id], notifications.OPINION, proposal, now)
     return row
 
 

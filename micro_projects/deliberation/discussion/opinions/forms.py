@@ -18,10 +18,10 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
-from micro_projects.web import tables
-from micro_projects.web.acting import me
+from micro_projects.web import import_feedback
+from micro_projects.web.errors import line
 from micro_projects.web.forms import Form, RowsField, StopValidation, at_most, chosen, public, required
-from micro_projects.web.refusals import line
+from micro_projects.web.transactions import me
 
 
 class ItemsField(RowsField):
@@ -34,23 +34,23 @@ class ItemsField(RowsField):
         )
         super().__init__(label, validators, **kwargs)
         self.items: Sequence[Item] = ()
-        self.asked: tables.Asked | None = None
+        self.asked: import_feedback.Asked | None = None
         """Headings that nobody knows: the page asks what they are."""
 
     def pre_validate(self, form: Any) -> None:
         """Every line must be read; the first that is not is named."""
         if not (self.data or "").strip():
             return
-        said = tables.told(PRICES)
+        said = import_feedback.told(PRICES)
         try:
             found = read_prices(pasted(self.data), said)
         except Refused as refused:
-            self.asked = tables.asked(PRICES, refused, said)
+            self.asked = import_feedback.asked(PRICES, refused, said)
             raise StopValidation(line(refused)) from refused
-        self.asked = tables.asked(PRICES, found, said)
+        self.asked = import_feedback.asked(PRICES, found, said)
         self.items = [row.cells["row"] for row in found.rows]
         if found.faults:
-            raise StopValidation(tables.fault(found.faults[0]))
+            raise StopValidation(import_feedback.fault(found.faults[0]))
 
 
 class GivenForm(Form):

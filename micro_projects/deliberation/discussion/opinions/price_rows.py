@@ -12,12 +12,12 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from micro_projects.kernel import text
-from micro_projects.kernel.csv_file import Fault, Row
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables import Column, Kind, Note, Read, Table, Workbook, kinds, read
 from micro_projects.tables.columns import Written, Wrong
 from micro_projects.tables.reading import is_foot, is_total
+from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.workbook import Value
 
 LONGEST = 60

@@ -16,6 +16,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
@@ -27,7 +28,6 @@ from micro_projects.proposals.due_queries import round_over
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
 from micro_projects.proposals.proposal.page_queries import apart_from
-from micro_projects.statements import built_once, in_or_below
 
 
 @dataclass(frozen=True, slots=True)

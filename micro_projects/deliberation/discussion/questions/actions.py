@@ -12,7 +12,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.discussion import letters, rules
+from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import rules as comment_rules
 from micro_projects.deliberation.discussion.photos.actions import put_beside
 from micro_projects.deliberation.discussion.questions import queries
@@ -27,7 +27,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 LATE = {
     "worker": N_(
@@ -79,7 +79,7 @@ def ask(
     conduct_actions.note_said("question", row.id, speaker, proposal.place_id, now)
     put_beside(by, proposal, "question", row.id, photo, now)
     journal.write(by, "deliberation.ask", proposal.ref, now, on_behalf_of=other(by, speaker), to=to_role)
-    letters.asked(_owing(row, proposal, now), letters.ASKED, proposal, row, now)
+    notifications.asked(_owing(row, proposal, now), notifications.ASKED, proposal, row, now)
     return row
 
 
@@ -96,7 +96,7 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
     journal.write(
         by, "deliberation.answer", proposal.ref, now, on_behalf_of=other(by, giver), question=question.id
     )
-    letters.asked([question.author_id], letters.ANSWERED, proposal, question, now)
+    notifications.asked([question.author_id], notifications.ANSWERED, proposal, question, now)
 
 
 def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
@@ -109,14 +109,14 @@ def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
 def remind(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
     """The deadline comes near: word to those who owe the answer. The clock."""
     permit(by, "deliberation.remind", proposal.place_id, proposal.path)
-    letters.asked(_owing(question, proposal, now), letters.ANSWER_SOON, proposal, question, now)
+    notifications.asked(_owing(question, proposal, now), notifications.ANSWER_SOON, proposal, question, now)
 
 
 def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
     """No answer in time: disclosed once, with who owes it. The clock."""
     permit(by, "deliberation.note_unanswered", proposal.place_id, proposal.path)
     journal.write(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
-    letters.asked(_owing(question, proposal, now), letters.ANSWER_LATE, proposal, question, now)
+    notifications.asked(_owing(question, proposal, now), notifications.ANSWER_LATE, proposal, question, now)
     disclose_about(
         proposal,
         "question.overdue",

@@ -11,7 +11,7 @@ from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.discussion.questions import actions, queries
 from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals.proposal.queries import done_keys
 
 SOON = "deliberation.answer_soon"

@@ -13,6 +13,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once, starts_with
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.rules import Hidden, Said
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
@@ -27,7 +28,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once, starts_with
 
 MOST = 100
 """On a proposal's page; its cycle's list has all."""

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
-from micro_projects.deliberation.discussion import letters, queries, rules
+from micro_projects.deliberation.discussion import notifications, queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.disclosure.log import queries as notices
@@ -19,7 +19,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import disclosure_actions, seconding_queries
-from micro_projects.proposals.proposal import letters as proposal_letters
+from micro_projects.proposals.proposal import notifications as proposal_letters
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal, Second
@@ -91,8 +91,8 @@ def offer_merge(
         by, "proposal.offer_merge", survivor.ref, now, on_behalf_of=behalf, others=[p.id for p in others]
     )
     for p in others:
-        letters.send({p.author_id} - {survivor.author_id}, letters.MERGE_OFFERED, p, now)
-    proposal_letters.pass_on([p for p in others if p.id not in own], letters.TELL_OF_MERGE, now)
+        notifications.send({p.author_id} - {survivor.author_id}, notifications.MERGE_OFFERED, p, now)
+    proposal_letters.pass_on([p for p in others if p.id not in own], notifications.TELL_OF_MERGE, now)
     if len(own) == len(parts):
         _carry_out(by, offer, now)
     return offer
@@ -118,7 +118,7 @@ def answer_merge(
     if decided is False:
         offer.outcome, offer.closed_at = "declined", now
         for _, p, _ in parts:
-            letters.send([p.author_id], letters.NOT_MERGED, p, now)
+            notifications.send([p.author_id], notifications.NOT_MERGED, p, now)
     elif decided:
         _carry_out(by, offer, now)
 
@@ -141,7 +141,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
         if p.id != survivor.id:
             p.merged_into_id = survivor.id
             take(p, "merge", by=by, at=now, into=survivor.code)
-        letters.send([p.author_id], letters.MERGED, p, now)
+        notifications.send([p.author_id], notifications.MERGED, p, now)
 
 
 def _require_free(proposal: Proposal, now: datetime) -> None:
@@ -186,7 +186,7 @@ def _end(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
     parts = queries.merge_parts(offer.id)
     journal.write(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)
     for _, p, _ in parts:
-        letters.send([p.author_id], letters.MERGE_ENDED, p, now)
+        notifications.send([p.author_id], notifications.MERGE_ENDED, p, now)
 
 
 def words_of(offer: Merge) -> Text:

@@ -12,7 +12,7 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
-from micro_projects.deliberation.discussion import letters, rules
+from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.speaking import fit, other, speaker_of
 from micro_projects.deliberation.discussion.visits import queries
 from micro_projects.deliberation.discussion.visits import rules as own_rules
@@ -27,13 +27,13 @@ from micro_projects.deliberation.discussion.visits.models import (
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import line
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参加，照片%(photos)d张。")
 
@@ -67,7 +67,7 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     require(now < what.starts_at, own_rules.IN_THE_PAST)
-    contacts.require_none(what.look_at)
+    pii.require_none(what.look_at)
     visit = SiteVisit(
         token=secrets.token_urlsafe(9),
         proposal_id=proposal.id,
@@ -83,7 +83,9 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     db.session.flush()
     journal.write(by, "deliberation.plan_visit", proposal.ref, now, visit=visit.token)
     if by.person_id != proposal.author_id:
-        letters.visit([proposal.author_id], letters.VISIT_PLANNED, proposal, now, at=visit.starts_at)
+        notifications.visit(
+            [proposal.author_id], notifications.VISIT_PLANNED, proposal, now, at=visit.starts_at
+        )
     return visit
 
 
@@ -124,7 +126,9 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
     db.session.flush()
     journal.write(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
     told = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
-    letters.visit(told, letters.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason)
+    notifications.visit(
+        told, notifications.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason
+    )
 
 
 def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: datetime) -> None:
@@ -138,7 +142,7 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     others = [name for name in map(line, what.others) if name]
     require(len(others) <= own_rules.MOST_NAMED, own_rules.TOO_MANY_NAMED, most=own_rules.MOST_NAMED)
     for name in others:
-        contacts.require_none(name)
+        pii.require_none(name)
     came = [(one, coming[one]) for one in coming if one in what.came]
     require(came or others, own_rules.NOBODY_CAME)
     present = [VisitPresent(visit_id=visit.id, person_id=one, name="") for one, _ in came]
@@ -155,7 +159,7 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     db.session.flush()
     journal.write(by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present))
     told = set(coming) | {proposal.author_id}
-    letters.visit(told - {by.person_id}, letters.VISIT_REPORTED, proposal, now)
+    notifications.visit(told - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
     _disclose(visit, proposal, text, [*(name for _, name in came), *others], kept, now)
 
 

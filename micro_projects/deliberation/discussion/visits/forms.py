@@ -13,8 +13,8 @@ from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.deliberation.discussion.visits import rules as visit_rules
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, at_most, narrow, required
-from micro_projects.web.show import ZONE
 
 
 class PlanForm(Form):

@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, Executable, Select, String, cast, exists, 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once, in_or_below
 from micro_projects.deliberation.discussion.visits import rules as visit_rules
 from micro_projects.deliberation.discussion.visits.models import (
     SiteVisit,
@@ -27,7 +28,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once, in_or_below
 
 
 @dataclass(slots=True)

@@ -16,7 +16,7 @@ from micro_projects.deliberation.viewpoints.arguments import bridging
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument, ArgumentMark, ArgumentRank
 from micro_projects.extensions import db
-from micro_projects.kernel import contacts
+from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import line
@@ -65,7 +65,7 @@ def _add(
     require(side in rules.SIDES, rules.UNKNOWN_SIDE)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
-    contacts.require_none(words)
+    pii.require_none(words)
     there = argument_queries.words(proposal.id)
     require(words not in [text for _, text in there], rules.SAID_ALREADY)
     if comment is None or comment.author_id == by.person_id:

@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Executable, FunctionElement, Select, Text,
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
@@ -23,7 +24,6 @@ from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.statements import built_once
 
 
 class Shown(NamedTuple):

@@ -15,7 +15,7 @@ from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.writing import instant
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.numbers import whole
+from micro_projects.web.converters import whole
 
 NAMESPACE = "http://www.sitemaps.org/schemas/sitemap/0.9"
 Address = tuple[str, datetime | None]

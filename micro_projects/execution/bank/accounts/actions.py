@@ -12,7 +12,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank import letters, queries, refusals, rules
+from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.seals import Details
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 
 def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> PayeeAccount:
@@ -36,7 +36,9 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
     live = queries.live_accounts(contractor=firm.id)
     account, is_new = _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)
     if is_new:
-        inbox.send([by.id], say(letters.ENTERED, tail=account.tail), "/contractor/account", now, at_once=True)
+        inbox.send(
+            [by.id], say(notifications.ENTERED, tail=account.tail), "/contractor/account", now, at_once=True
+        )
     return account
 
 
@@ -121,7 +123,7 @@ def confirm_account(
         move(before, PAYEE_ACCOUNT, "replace", by=by, at=now)
     account.checked_by, account.checked_at, account.called = by.id, now, called
     move(account, PAYEE_ACCOUNT, "confirm", by=by, at=now)
-    sentence = letters.CONFIRMED if account.contractor_id else letters.CONFIRMED_REFUND
+    sentence = notifications.CONFIRMED if account.contractor_id else notifications.CONFIRMED_REFUND
     _tell(whose, account, say(sentence, tail=account.tail, name=account.holder), now)
 
 
@@ -133,7 +135,7 @@ def refuse_account(
     require(reason.strip(), refusals.REASON_NEEDED)
     account.checked_by, account.checked_at, account.reason = by.id, now, reason
     move(account, PAYEE_ACCOUNT, "refuse", by=by, at=now)
-    sentence = letters.REFUSED if account.contractor_id else letters.REFUSED_REFUND
+    sentence = notifications.REFUSED if account.contractor_id else notifications.REFUSED_REFUND
     _tell(whose, account, say(sentence, tail=account.tail, name=account.holder, reason=reason), now)
 
 

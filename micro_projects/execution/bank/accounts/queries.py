@@ -9,11 +9,11 @@ from sqlalchemy import ColumnElement, Subquery, and_, exists, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
+from micro_projects.db.query_cache import fixed
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.project.models import Contract, Mending
 from micro_projects.extensions import db
-from micro_projects.statements import fixed
 
 
 def usable(account: Any, payee: Any) -> ColumnElement[bool]:

@@ -12,8 +12,8 @@ from micro_projects.execution.bank.differences.rules import total
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 AGREES = N_("截至%(year)d年%(month)d月底，账上付出%(ledger)s，银行流水付出%(bank)s，逐笔对上。")
 DIFFERS = N_(

@@ -13,6 +13,7 @@ from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.accounts.queries import last_entered
 from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
@@ -24,8 +25,7 @@ from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:

@@ -21,11 +21,11 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import PAYMENT_KINDS
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import found, require
-from micro_projects.web import paper
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import act, me, me_or_none, now
-from micro_projects.web.paper import Document
-from micro_projects.web.show import ZONE, day, moment
+from micro_projects.web.formatting import ZONE, day, moment
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
+from micro_projects.web.transactions import act, me, me_or_none, now
 
 MOST = 50
 """How many differences of a kind the page lists; the sums hold all."""
@@ -72,7 +72,7 @@ def received(code: str, number: int) -> Any:
 @allow("bank.read")
 def receipt(code: str, number: int) -> Any:
     """The receipt on paper, to be stamped: no account and no person on it."""
-    return paper.printed(lambda: _receipt(code, number), f"{code}-P{number}")
+    return documents.printed(lambda: _receipt(code, number), f"{code}-P{number}")
 
 
 def _receipt(code: str, number: int) -> Document:
@@ -84,10 +84,10 @@ def _receipt(code: str, number: int) -> Document:
     found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
     require(way.is_received, refusals.CONFIRMED_BEFORE_PAID)
     pieces = [
-        paper.lead(
+        documents.lead(
             _("%(firm)s收到%(payer)s付来的%(amount)s。", firm=way.firm, payer=way.payer, amount=way.amount)
         ),
-        paper.facts(
+        documents.facts(
             [
                 (_("金额（大写）"), _("人民币%(words)s", words=in_words(way.amount))),
                 (_("金额（小写）"), way.amount),
@@ -99,6 +99,6 @@ def _receipt(code: str, number: int) -> Document:
                 (_("确认收款"), moment(received_at)),
             ]
         ),
-        paper.signatures([_("收款单位（盖章）"), _("经手人"), _("日期")]),
+        documents.signatures([_("收款单位（盖章）"), _("经手人"), _("日期")]),
     ]
     return Document(_("收款收据"), whole.place_name, rules.payment_code(code, number), received_at, pieces)

@@ -7,14 +7,14 @@ from datetime import datetime
 
 from sqlalchemy import select, update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank import letters, queries, refusals, rules
+from micro_projects.db import bulk
+from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import OrderedPayment, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.orders import attempt_queries
@@ -23,14 +23,14 @@ from micro_projects.execution.bank.rules import ORDER
 from micro_projects.execution.procurement.tie_queries import require_untied_from_payees
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
-from micro_projects.web.unchanged import CHANGED, mark
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
+from micro_projects.web.optimistic_lock import CHANGED, mark
 
 
 def make_order(
@@ -149,7 +149,7 @@ def not_paid(
     for line in lines:
         facts = {"title": line.title, "amount": line.ordered.amount, "name": line.account.holder}
         page = "sources" if line.ordered.refund_id else f"payments/{line.number}"
-        words = say(letters.NOT_PAID, **facts, reason=reason)
+        words = say(notifications.NOT_PAID, **facts, reason=reason)
         inbox.send(others, words, f"/projects/{line.project}/{page}", now, at_once=True)
 
 
@@ -182,7 +182,7 @@ def _file_was_taken(order: PaymentOrder) -> bool:
 def restored(since: datetime, now: datetime) -> None:
     """The database is as it was at `since`; the bank is not. Finance hears of it, for each account in use."""
     paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
-    words = say(letters.RESTORED, since={"moment": since.isoformat()})
+    words = say(notifications.RESTORED, since={"moment": since.isoformat()})
     for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():
         finance = {one.person_id for one in people.holders(place.path, now, ("finance",))}
         inbox.send(finance, words, f"/c/{place.code}/bank", now, at_once=True)

@@ -26,7 +26,7 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.project.models import PaymentRequest
 from micro_projects.extensions import db
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 Codes = Mapping[int, str]
 """Of payments, or of refunds, by their ids."""

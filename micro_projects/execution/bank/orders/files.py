@@ -12,9 +12,8 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from xml.etree import ElementTree as ET
 
-from micro_projects.kernel import csv_file
 from micro_projects.kernel.money import Money
-from micro_projects.tables import writing
+from micro_projects.tables import rows, writing
 
 NAMESPACE = "urn:iso:std:iso:20022:tech:xsd:pain.001.001.09"
 HEADINGS = ("序号", "收款账号", "收款户名", "收款开户行", "收款行联行号", "金额", "币种", "附言")  # zh only
@@ -64,7 +63,7 @@ def as_csv(order: Order) -> bytes:
     writer = csv.writer(out)
     writer.writerow(HEADINGS)
     for cells in _rows(order):
-        writer.writerow([csv_file.quoted(cell) for cell in cells])
+        writer.writerow([rows.quoted(cell) for cell in cells])
     return out.getvalue().encode("gb18030")
 
 

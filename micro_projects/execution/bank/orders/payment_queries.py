@@ -9,6 +9,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
+from micro_projects.compat.tuples import unpacks_until
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -25,10 +27,8 @@ from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.models import Contractor, PaymentRequest
 from micro_projects.extensions import db
-from micro_projects.kernel.grown import unpacks_until
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another, built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 @unpacks_until("received_at")

@@ -12,8 +12,8 @@ from micro_projects.execution.project.models import PaymentRequest, Project
 from micro_projects.execution.project.refusals import NOT_YOUR_CONTRACT
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 
 

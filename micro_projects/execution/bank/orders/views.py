@@ -19,16 +19,16 @@ from micro_projects.execution.bank.orders import attempt_queries, layout
 from micro_projects.execution.bank.orders.files import as_csv, as_xlsx, as_xml
 from micro_projects.execution.bank.queries import ToOrder
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.kernel.machine import WRONG_STATE
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
-from micro_projects.web.acting import act, me
 from micro_projects.web.downloads import save_as
+from micro_projects.web.formatting import named
+from micro_projects.web.optimistic_lock import mark
 from micro_projects.web.paging import after_id, page
-from micro_projects.web.show import named
-from micro_projects.web.unchanged import mark
+from micro_projects.web.transactions import act, me
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),

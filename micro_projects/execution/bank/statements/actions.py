@@ -9,11 +9,11 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import update
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank import letters, queries, refusals, rules
+from micro_projects.db import bulk
+from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
@@ -25,7 +25,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 _AS_IT_IS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
 _COLUMNS = " ".join(("id", "statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
@@ -150,7 +150,7 @@ def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[byt
 def _tell(payment: statement_queries.SentOut, now: datetime) -> None:
     project = projects.by_id(payment.project_id)
     request = projects.payment(project.id, payment.number)
-    sentence = say(letters.CAME_BACK, title=project.title, number=payment.number, amount=payment.amount)
+    sentence = say(notifications.CAME_BACK, title=project.title, number=payment.number, amount=payment.amount)
     inbox.send(
         [parties.payee(request)], sentence, f"/projects/{payment.project}/payments/{payment.number}", now
     )

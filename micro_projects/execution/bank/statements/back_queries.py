@@ -22,6 +22,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once, starts_with
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -44,8 +45,7 @@ from micro_projects.execution.project.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.statements import another, built_once, starts_with
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 PART_BACK = and_(BankMatch.sent_back, BankMatch.posting_id.is_not(None))
 """Of a `BankMatch`: its refund or payment went out in an order booked as one sum, and came back by itself."""

@@ -17,13 +17,13 @@ from micro_projects.execution.bank.rules import digits, says_sent_back
 from micro_projects.execution.bank.statements import columns
 from micro_projects.execution.bank.statements.columns import COLUMNS, HEADED_WITHIN, NO_HEADINGS, TEXTS
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
-from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import narrowed
 from micro_projects.tables import Note, kinds, read_workbook
 from micro_projects.tables.columns import plain
 from micro_projects.tables.reading import UNREAD
+from micro_projects.tables.rows import Fault
 
 __all__ = ["COLUMNS", "HEADED_WITHIN", "NO_HEADINGS", "TEXTS", "read"]
 

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
+from micro_projects.db import bulk
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.seals import Words

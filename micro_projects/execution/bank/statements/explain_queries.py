@@ -9,6 +9,7 @@ from sqlalchemy import ColumnElement, Executable, func, or_, select, true
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once, starts_with
 from micro_projects.execution.bank import queries, rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working
@@ -24,7 +25,6 @@ from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, starts_with
 
 MOST_NAMED = 2000
 """Lines that one statement names by their keys."""

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from sqlalchemy import exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import starts_with
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.models import BankLine, PayeeAccount
@@ -20,7 +21,6 @@ from micro_projects.execution.project.models import (
     Termination,
 )
 from micro_projects.extensions import db
-from micro_projects.statements import starts_with
 
 
 def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:

@@ -13,6 +13,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working
@@ -33,8 +34,7 @@ from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import built_once
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class Outer(NamedTuple):

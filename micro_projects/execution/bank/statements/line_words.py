@@ -20,10 +20,10 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.bank.statements.back_queries import RefundOut
 from micro_projects.execution.bank.statements.queries import BankRow, Matched
 from micro_projects.execution.funds.rules import ACCOUNTS, ACT_WORDS
-from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.show import day
+from micro_projects.tables.rows import Fault
+from micro_projects.web.formatting import day
 
 ACTS = ACT_WORDS | {"open": ACCOUNTS["grant"], "refund": N_("退回出资")}
 """What moved money into or out of the bank account, as people read it."""

@@ -10,7 +10,7 @@ from sqlalchemy import insert
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places.models import Place
-from micro_projects.execution.bank import letters, queries, refusals, rules
+from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.models import BankLine, BankMatch, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.orders import attempt_queries, payment_queries
 from micro_projects.execution.bank.rules import Movement
@@ -29,7 +29,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CAME_BACK = "back:"
 """Before the code of a refund, for whoever says that a line is that refund on its way back."""
@@ -81,9 +81,9 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
             if part.refund_id is not None:
                 _tell_back(part, now)
             elif part.payment_id in payees and part.amount < ZERO:
-                _tell(part, payees[part.payment_id], letters.SENT, now)
+                _tell(part, payees[part.payment_id], notifications.SENT, now)
             elif part.payment_id and part.amount < ZERO and (payee := _confirmed_before(part.payment_id)):
-                _tell(part, payee, letters.SENT_AGAIN, now)
+                _tell(part, payee, notifications.SENT_AGAIN, now)
 
 
 def _confirmed_before(payment_id: int) -> int | None:
@@ -103,7 +103,7 @@ def _tell(movement: Movement, payee: int, words: str, now: datetime) -> None:
 def _tell_back(movement: Movement, now: datetime) -> None:
     pledge = queries.pledge_of(movement.refund_id)
     code, _, _ = movement.code.rpartition("-R")
-    sentence = say(letters.SENT_BACK, title=movement.title, name=pledge.name, amount=-movement.amount)
+    sentence = say(notifications.SENT_BACK, title=movement.title, name=pledge.name, amount=-movement.amount)
     inbox.send([pledge.agreed_by], sentence, f"/projects/{code}/sources", now)
 
 
@@ -169,7 +169,7 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
 
 
 def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
-    words = say(letters.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
+    words = say(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
     inbox.send([pledge.agreed_by], words, f"/projects/{project}/sources", now)
 
 

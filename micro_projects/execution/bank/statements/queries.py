@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Executable, Select, and_, exists, func, se
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -33,7 +34,6 @@ from micro_projects.execution.project.models import Contractor, PaymentRequest, 
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 
 def is_known(account_id: int, digest: bytes) -> int | None:

@@ -9,10 +9,10 @@ from dataclasses import dataclass, replace
 from datetime import date
 
 from micro_projects.execution.bank.rules import digits, plain_name
-from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.tables import Note
+from micro_projects.tables.rows import Fault
 
 NOT_BALANCED = Refusal(
     "statement_not_balanced",

@@ -16,11 +16,11 @@ from micro_projects.execution.bank.statements.csv import ZERO_LINES
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
 from micro_projects.execution.bank.statements.xml_reading import Element, parse
 from micro_projects.kernel import text
-from micro_projects.kernel.csv_file import Fault
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.tables import Note
 from micro_projects.tables.reading import TOO_MANY_ROWS
+from micro_projects.tables.rows import Fault
 from micro_projects.tables.workbook import LARGEST, TOO_BIG
 
 NAMESPACE = "urn:iso:std:iso:20022:tech:xsd:camt.053.001."

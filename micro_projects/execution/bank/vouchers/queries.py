@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy import Executable, case, func, literal, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import another, built_once, starts_with
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.rules import Paid
@@ -26,8 +27,7 @@ from micro_projects.execution.project.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another, built_once, starts_with
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:

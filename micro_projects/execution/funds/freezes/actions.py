@@ -8,7 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.disclosing import disclose
-from micro_projects.execution.funds import actions, letters, offices, rules
+from micro_projects.execution.funds import actions, notifications, offices, rules
 from micro_projects.execution.funds.freezes import queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 FROZEN = {
     ("cycle", "court"): N_(
@@ -83,8 +83,8 @@ def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """The order was recorded wrongly: nothing is stopped."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     journal.move(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
-    words = say(letters.FREEZE_DECLINED, document=row.document)
-    letters.sent_back(by, row.asked_by, words, cycle, f"freezes/{row.number}", now)
+    words = say(notifications.FREEZE_DECLINED, document=row.document)
+    notifications.sent_back(by, row.asked_by, words, cycle, f"freezes/{row.number}", now)
 
 
 def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: datetime) -> None:
@@ -113,8 +113,8 @@ def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """That paper lifts nothing: the money stays frozen."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "keep")
-    words = say(letters.FREEZE_KEPT, document=row.thaw_document)
-    letters.sent_back(by, row.thaw_asked_by, words, cycle, f"freezes/{row.number}", now)
+    words = say(notifications.FREEZE_KEPT, document=row.thaw_document)
+    notifications.sent_back(by, row.thaw_asked_by, words, cycle, f"freezes/{row.number}", now)
     row.thaw_asked_by, row.thaw_document = None, ""
     journal.move(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 

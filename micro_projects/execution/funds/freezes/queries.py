@@ -9,12 +9,12 @@ from sqlalchemy import ColumnElement, Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.freezes.rules import IN_FORCE, NO_FREEZE, WAITING
 from micro_projects.execution.funds.rules import paper_number
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 
 
 class Frozen(NamedTuple):

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from micro_projects.kernel.machine import Machine, step
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.state_machine import Machine, step
 
 MACHINE = Machine(
     "money_freeze",

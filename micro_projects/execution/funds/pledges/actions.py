@@ -26,7 +26,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 AGREED = N_("项目%(code)s约定公共资金以外的第%(number)d笔出资%(amount)s，签合同以前到账才算数。")
 ENDED = N_("项目%(code)s的第%(number)d笔出资约定%(amount)s已经撤销，没有钱到账。理由：%(reason)s")

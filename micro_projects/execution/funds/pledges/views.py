@@ -16,12 +16,12 @@ from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import AgreePledge, Because, RecordContribution
 from micro_projects.execution.funds.pledges import actions, queries
 from micro_projects.execution.funds.pledges.rules import PARTIES
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.acting import me, me_or_none
 from micro_projects.web.forms import Form
+from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/projects/<code>/sources")

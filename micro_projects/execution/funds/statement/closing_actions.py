@@ -18,7 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 RETURNED = N_("%(year)d年度结束，剩余%(amount)s退回财政。")
 CARRIED = N_("%(year)d年度结束，按实施细则的比例，余款中的%(amount)s结转下一年度资金。")

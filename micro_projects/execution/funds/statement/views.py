@@ -17,11 +17,11 @@ from micro_projects.execution.funds.statement import closing_queries as queries
 from micro_projects.execution.funds.statement.adding_up import Statement, add_up
 from micro_projects.execution.funds.statement.words import came_in, received, used, where
 from micro_projects.kernel.money import Money
-from micro_projects.web import paper
 from micro_projects.web.access import allow
-from micro_projects.web.acting import now
-from micro_projects.web.paper import Document
-from micro_projects.web.show import day
+from micro_projects.web.formatting import day
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
+from micro_projects.web.transactions import now
 
 
 def _read(place: str, year: int) -> dict[str, Any]:
@@ -67,7 +67,7 @@ def statement(place: str, year: int) -> Any:
 @allow("funds.read")
 def statement_pdf(place: str, year: int) -> Any:
     """The same on paper."""
-    return paper.printed(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
+    return documents.printed(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
 
 
 def _document(read: dict[str, Any], year: int) -> Document:
@@ -95,13 +95,13 @@ def _document(read: dict[str, Any], year: int) -> Document:
     closed, at = read["closed"], read["at"]
     said = _("公开日志%(log)s第%(n)d条", log=closed.log, n=closed.closing.index) if closed else ""
     pieces = [
-        paper.lead(where(made, year)),
-        paper.facts([(_("截至"), day(at)), (_("公开记录"), said)]),
-        paper.table(_("收入来源"), sums, [*came_in(made), total]),
-        paper.table(_("资金现状"), sums, [*used(made), total]),
-        *([paper.table(_("每个项目用了多少"), columns, rows)] if rows else []),
-        paper.table(_("全年按事由合计"), [sums[0], (_("转出和转入科目"), "text"), sums[1]], acts),
-        paper.signatures([_("财务"), _("区专员"), _("日期")]),
+        documents.lead(where(made, year)),
+        documents.facts([(_("截至"), day(at)), (_("公开记录"), said)]),
+        documents.table(_("收入来源"), sums, [*came_in(made), total]),
+        documents.table(_("资金现状"), sums, [*used(made), total]),
+        *([documents.table(_("每个项目用了多少"), columns, rows)] if rows else []),
+        documents.table(_("全年按事由合计"), [sums[0], (_("转出和转入科目"), "text"), sums[1]], acts),
+        documents.signatures([_("财务"), _("区专员"), _("日期")]),
     ]
     title = _("%(year)d年资金决算", year=year) if closed else _("%(year)d年到现在为止的账", year=year)
     return Document(title, read["place"].name, read["cycle"].code, at, pieces)

@@ -23,7 +23,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, found, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 STRUCK = {
     "contribute": N_("项目%(code)s登记到账的出资%(amount)s（第%(number)d号分录）记错了，已冲销。"),

@@ -11,6 +11,7 @@ from sqlalchemy import Select, and_, exists, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import another
 from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.funds import queries as ledger
@@ -27,9 +28,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found
-from micro_projects.statements import another
 from micro_projects.web.access import may
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 NEAREST = ("finance", "officer")
 """Who is asked first to confirm a project's counter-entry."""

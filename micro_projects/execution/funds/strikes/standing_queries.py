@@ -8,10 +8,10 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.db.query_cache import another
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.statements import another
 
 
 def stands() -> ColumnElement[bool]:

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.funds import letters, offices, rules
+from micro_projects.execution.funds import notifications, offices, rules
 from micro_projects.execution.funds.actions import post
 from micro_projects.execution.funds.top_ups import queries
 from micro_projects.execution.funds.top_ups import rules as top_up_rules
@@ -16,7 +16,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 POSTED = N_("区财政为%(year)d年度资金追加拨款%(amount)s，依据%(document)s。理由：%(reason)s")
 
@@ -81,5 +81,5 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     top_up_rules.MACHINE.target(row.state, "decline")
     row.decided_by = by.id
     journal.move(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
-    words = say(letters.TOP_UP_DECLINED, document=row.document)
-    letters.sent_back(by, row.recorded_by, words, cycle, f"top-ups/{row.number}", now, row.office)
+    words = say(notifications.TOP_UP_DECLINED, document=row.document)
+    notifications.sent_back(by, row.recorded_by, words, cycle, f"top-ups/{row.number}", now, row.office)

@@ -9,6 +9,7 @@ from sqlalchemy import Executable, Select, func, null, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.db.query_cache import built_once, fixed
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.rules import paper_number
 from micro_projects.execution.funds.strikes.standing_queries import unstruck
@@ -16,7 +17,6 @@ from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once, fixed
 
 STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
 """Of a `TopUp` in a query: it came in, and no counter-entry took it back."""

@@ -23,10 +23,10 @@ from micro_projects.supervision.oversight.findings import queries as finding_que
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
-from micro_projects.web.acting import act, me, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.refusals import line, lines
-from micro_projects.web.show import ZONE
+from micro_projects.web.errors import line, lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act, me, now
 
 MOST_OPEN = 20
 """Running audits, and open findings, that the desk lists of a place."""

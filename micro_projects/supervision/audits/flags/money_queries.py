@@ -27,6 +27,7 @@ from sqlalchemy import (
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import ids_within
+from micro_projects.db.query_cache import another, built_once, starts_with
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -42,10 +43,9 @@ from micro_projects.execution.procurement.models import Award, Procurement, Quot
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
-from micro_projects.statements import another, built_once, starts_with
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 LOOKED_AT = 1_500
 """Newest rows of each kind."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.kernel.grown import unpacks_until
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.kernel.money import Money
 
 

@@ -18,10 +18,10 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
-from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.findings import handing_over, review_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.machine import FINDING
@@ -35,7 +35,7 @@ from micro_projects.supervision.oversight.models import (
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits.actions import require_serving
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, say
 
 RAISED = {
     "supervisor": N_("居民监督员对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
@@ -108,7 +108,12 @@ def raise_finding(
     words = say(RAISED[raised_as], about=about.code, finding=code, due=due)
     _disclose(finding, "finding.raised", words, now, text, severity=severity)
     calls.emit("finding_raised", "finding", finding, by, now)
-    send(_answerers(finding, now), say(letters.RAISED, finding=code, due=due), handing_over.url(finding), now)
+    send(
+        _answerers(finding, now),
+        say(notifications.RAISED, finding=code, due=due),
+        handing_over.url(finding),
+        now,
+    )
     return finding
 
 
@@ -155,7 +160,7 @@ def answer(
     other = _taken_over(finding, now)
     words = say(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
     _disclose(finding, "finding.answered", words, now, text)
-    told = say(letters.TAKEN_OVER if other else letters.ANSWERED, finding=finding.code, due=due)
+    told = say(notifications.TAKEN_OVER if other else notifications.ANSWERED, finding=finding.code, due=due)
     send(review_queries.free(finding, now), told, handing_over.url(finding), now)
     handing_over.ask_for_another(finding, now)
     if rules.hold_ends(number):
@@ -196,7 +201,7 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     due = finding.due_at = places.due_after(now, rules.ANSWER_DAYS[finding.severity])
     words = say(SENT_BACK, finding=finding.code, due=due)
     _disclose(finding, "finding.sent_back", words, now, text)
-    told = say(letters.SENT_BACK, finding=finding.code, due=due)
+    told = say(notifications.SENT_BACK, finding=finding.code, due=due)
     send(_answerers(finding, now), told, handing_over.url(finding), now)
 
 
@@ -221,7 +226,7 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     finding.due_at = finding.overdue_at = None
     db.session.flush()
     if settled:
-        told = say(DROPPED if act == "drop" else letters.CLOSED, finding=finding.code)
+        told = say(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
         send(_answerers(finding, now), told, handing_over.url(finding), now)
         _lift(by, finding, now)
 

@@ -12,11 +12,11 @@ from sqlalchemy.orm import undefer
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.models import Contract, Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, PaymentHold

@@ -14,13 +14,13 @@ from micro_projects.community.people.independence import HANDLES
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once, starts_with
 from micro_projects.execution.project.asked_queries import has_interest, standing_aside
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.statements import another, built_once, starts_with
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def turn(finding: Finding, now: datetime) -> str:

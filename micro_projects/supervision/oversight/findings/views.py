@@ -12,7 +12,7 @@ from micro_projects.community.files.queries import by_ids
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as places
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Described
 from micro_projects.supervision.oversight import forms, queries, rules
@@ -23,12 +23,12 @@ from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
-from micro_projects.web.acting import me, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.numbers import whole
+from micro_projects.web.converters import whole
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/findings/new/<kind>/<code>")

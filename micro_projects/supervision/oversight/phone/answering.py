@@ -1,7 +1,7 @@
 """How the application answers a phone that sends what was written without a connection.
 
 ``{"url": …}``: kept, see it there; the same however often it is sent · ``{"read": […]}``: other sentences would be
-published than were read on the phone, so they are shown there and sent again · a problem (`web.refusals`): refused,
+published than were read on the phone, so they are shown there and sent again · a problem (`web.errors`): refused,
 with why and what next; the entry stays on the phone.
 """
 
@@ -20,9 +20,9 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight.phone import actions as phone_actions
 from micro_projects.supervision.oversight.phone import queries as phone_queries
-from micro_projects.web.acting import may_be_written, me
 from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.preview import Unseen, publish
+from micro_projects.web.transactions import may_be_written, me
 
 Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
 """Of the visit, the milestone's check, the turn of a matter: one of them."""

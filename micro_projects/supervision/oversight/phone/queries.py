@@ -10,12 +10,12 @@ from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.compat.tuples import unpacks_until
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Contract, Milestone, MilestoneCheck, Project, Wait
 from micro_projects.extensions import db
-from micro_projects.kernel.calls import calls
-from micro_projects.kernel.grown import unpacks_until
-from micro_projects.statements import built_once
+from micro_projects.kernel.hooks import calls
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import (
@@ -25,7 +25,7 @@ from micro_projects.supervision.oversight.models import (
     Supervisor,
     SupervisorReport,
 )
-from micro_projects.web import acting
+from micro_projects.web import transactions
 
 
 def address_of(key: str, person_id: int) -> str:
@@ -136,7 +136,7 @@ def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[Turn]:
 
 def answered(person_id: int) -> Sequence[Finding]:
     """Findings whose answer waits for their second look."""
-    return db.session.scalars(*_answered(person_id, review_queries.day(acting.now()))).all()
+    return db.session.scalars(*_answered(person_id, review_queries.day(transactions.now()))).all()
 
 
 @built_once

@@ -14,7 +14,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.supervision.oversight.phone.queries import Own, Turn
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 SHORT = 30
 """Characters of a finding's words that a line has room for."""

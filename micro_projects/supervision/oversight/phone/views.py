@@ -14,7 +14,7 @@ from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import keep
 from micro_projects.execution.project.forms import Inspect
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight.blueprint import bp
@@ -23,10 +23,10 @@ from micro_projects.supervision.oversight.phone import tasks
 from micro_projects.supervision.oversight.phone.answering import Ids, for_phone, received
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.web.access import allow
-from micro_projects.web.acting import me, now
-from micro_projects.web.refusals import NOT_FOUND
-from micro_projects.web.show import ZONE
-from micro_projects.web.unchanged import require_unchanged, shows
+from micro_projects.web.errors import NOT_FOUND
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.transactions import me, now
 
 SCRIPTS = (
     "away",

@@ -6,13 +6,13 @@ from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from datetime import date, datetime
 
-from micro_projects import bulk
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import move
 from micro_projects.community.letters.actions import send, together
 from micro_projects.community.people.actions import hold
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
+from micro_projects.db import bulk
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -25,7 +25,7 @@ from micro_projects.execution.project.refusals import NOT_RUNNING
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.findings import handing_over
 from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
@@ -33,8 +33,8 @@ from micro_projects.supervision.oversight.supervisors import seat_queries, seat_
 from micro_projects.supervision.oversight.supervisors.seat_queries import Drawn
 from micro_projects.supervision.oversight.supervisors.supervision_actions import named, related, url
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 POPULATION = N_(
     "项目%(code)s“%(title)s”的监督员抽签名单已定：报名居民%(residents)d人，议事会成员%(council)d人，相邻社区%(neighbours)d人。"
@@ -114,7 +114,7 @@ def _disclose_population(
     which, where = named(project), url(project)
     with together():
         for code, one in by_code.items():
-            send([one.person_id], say(letters.IN_LOT, **which, lot_code=code), where, now)
+            send([one.person_id], say(notifications.IN_LOT, **which, lot_code=code), where, now)
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
@@ -133,7 +133,7 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
         _fill(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
     others = set(members) - queries.serving(project.id)
-    send(others, say(letters.NOT_SEATED, **named(project)), url(project), now)
+    send(others, say(notifications.NOT_SEATED, **named(project)), url(project), now)
 
 
 def leave(by: Actor, project: Project, now: datetime) -> None:
@@ -227,7 +227,7 @@ def _seat(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
     seat.holding_id = holding.id
     move(seat, SEAT, "take_seat", by=by, at=now, project=project.id)
     guide = f"/projects/{project.code}/supervise/guide"
-    send([seat.person_id], say(letters.SEATED, **named(project)), guide, now, at_once=True)
+    send([seat.person_id], say(notifications.SEATED, **named(project)), guide, now, at_once=True)
 
 
 def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:

@@ -11,16 +11,16 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, vault
 from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as point_queries
-from micro_projects.statements import another, built_once
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.queries import PURPOSE
 from micro_projects.supervision.oversight.supervisors.seat_rules import Standing
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 class Home(NamedTuple):

@@ -13,14 +13,14 @@ from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.calls import calls
+from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.page_queries import households
-from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.models import Consent, Supervision
 from micro_projects.supervision.oversight.supervisors import seat_queries
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 CALLED = N_(
     "项目%(code)s“%(title)s”公开征集居民监督员：与项目没有利害关系的本社区居民都可以报名，%(until)s截止，之后公开抽签。"
@@ -45,7 +45,7 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
     )
     db.session.flush()
     journal.write(by, "supervision.open", project.ref, now, until=until.isoformat())
-    let_follow(letters.carried_by(project.proposal_id, project.author_id), project.ref, now)
+    let_follow(notifications.carried_by(project.proposal_id, project.author_id), project.ref, now)
     disclose_about(project, "supervision.open", say(CALLED, **named(project), until=until), at=now)
 
 

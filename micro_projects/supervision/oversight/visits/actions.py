@@ -17,8 +17,8 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import Inspection, InspectionItem, InspectionPhoto
 from micro_projects.supervision.oversight.supervisors.supervision_actions import related
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import say
 
 VISITED = N_(
     "居民监督员到项目%(code)s“%(title)s”现场查看：%(seen)d项看过，%(wrong)d项不符合，照片%(photos)d张。"

@@ -15,13 +15,13 @@ from micro_projects.execution.project.models import Project
 from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.visits import guide_words, report_actions, report_queries
-from micro_projects.web import paper
 from micro_projects.web.access import allow
-from micro_projects.web.acting import act, me, me_or_none, now
-from micro_projects.web.answering import handle_form
-from micro_projects.web.paper import Document
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.pdf import documents
+from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
-from micro_projects.web.refusals import lines
+from micro_projects.web.transactions import act, me, me_or_none, now
 
 ASKED = ("worker", "officer")
 """Whom a supervisor turns to: named in full, as officials are."""
@@ -57,14 +57,14 @@ def read_guide(code: str) -> Any:
 @allow("oversight.read")
 def guide_sheet(code: str) -> Any:
     """The same on one sheet of paper."""
-    return paper.printed(lambda: _sheet(code, large=False), f"{code}-guide")
+    return documents.printed(lambda: _sheet(code, large=False), f"{code}-guide")
 
 
 @bp.get("/projects/<code>/supervise/guide-large.pdf")
 @allow("oversight.read")
 def guide_large(code: str) -> Any:
     """And in large print."""
-    return paper.printed(lambda: _sheet(code, large=True), f"{code}-guide-large")
+    return documents.printed(lambda: _sheet(code, large=True), f"{code}-guide-large")
 
 
 def _sheet(code: str, *, large: bool) -> Document:
@@ -75,10 +75,10 @@ def _sheet(code: str, *, large: bool) -> Document:
         (_("您可以"), guide_words.MAY),
         (_("请不要"), guide_words.NOT),
     )
-    pieces = [paper.facts([(_("项目"), f"{about.code} {about.title}"), (_("地点"), about.location)])]
+    pieces = [documents.facts([(_("项目"), f"{about.code} {about.title}"), (_("地点"), about.location)])]
     for title, listed in parts:
-        pieces += [paper.heading(title), paper.numbered([_(line) for line in listed])]
-    pieces += [paper.heading(_("有事找谁")), paper.facts(_whom(about))]
+        pieces += [documents.heading(title), documents.numbered([_(line) for line in listed])]
+    pieces += [documents.heading(_("有事找谁")), documents.facts(_whom(about))]
     return Document(_("居民监督员须知"), whole.place_name, code, about.born_at, pieces, large=large)
 
 

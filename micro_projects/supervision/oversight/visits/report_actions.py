@@ -11,12 +11,12 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.supervision.oversight import letters, queries, rules
+from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.models import Supervisor, SupervisorReport
 from micro_projects.supervision.oversight.supervisors.supervision_actions import named
 from micro_projects.supervision.oversight.visits import report_queries
 from micro_projects.web.access import permit
-from micro_projects.web.sentence import say
+from micro_projects.web.i18n.messages import say
 
 REPORTED = N_("项目%(code)s“%(title)s”的一位居民监督员写了监督小结，任期内到现场查看%(visits)d次。")
 
@@ -57,7 +57,7 @@ def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
     """Ask for it; the second time is the last."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.ask_report", project.place_id, project.path)
-    text = letters.REPORT_DUE if seat.asked_at is None else letters.REPORT_AGAIN
+    text = notifications.REPORT_DUE if seat.asked_at is None else notifications.REPORT_AGAIN
     if seat.asked_at is None:
         seat.asked_at = now
     else:

@@ -11,10 +11,10 @@ from sqlalchemy import ColumnElement, Executable, Exists, Select, exists, func, 
 from micro_projects.community.journal.queries import LATELY
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
-from micro_projects.statements import built_once
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import Inspection, Supervisor, SupervisorReport
 

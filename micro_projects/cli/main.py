@@ -1,0 +1,408 @@
+"""The command line: ``micro-projects …``. Exit 0 done, 1 refused or findings, 2 wrong usage or unreadable input."""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from copy import copy
+from datetime import datetime
+from pathlib import Path
+from typing import IO, Any
+
+import click
+from flask import Flask
+
+from micro_projects.kernel import terminal
+from micro_projects.settings import WrongSetting, from_environment
+
+
+class Stopped(click.ClickException):
+    """One line that says what stopped the start; exit 2."""
+
+    exit_code = 2
+
+
+class NotDone(click.ClickException):
+    """One line that says why something was refused, and what to do next; exit 1."""
+
+    exit_code = 1
+
+
+class Unreadable(NotDone):
+    """The same for what cannot be read; exit 2."""
+
+    exit_code = 2
+
+
+@contextmanager
+def _loading() -> Iterator[None]:
+    """What is loaded stays: looking through it for garbage would take a tenth of every start."""
+    modules = len(sys.modules)
+    gc.disable()
+    try:
+        yield
+        if len(sys.modules) > modules:  # a program that runs command after command keeps nothing of each
+            gc.freeze()
+    finally:
+        gc.enable()
+
+
+@contextmanager
+def application() -> Iterator[Flask]:
+    """The application in its context, for a command. A wrong setting is one line and exit 2, a refusal exit 1."""
+    try:
+        with _loading():
+            from micro_projects.app import create_app
+            from micro_projects.kernel.refusal import Refused
+            from micro_projects.web.errors import cause, line
+
+            app = create_app(from_environment())
+    except (WrongSetting, OSError) as wrong:  # a data folder or key that this account may not read is one too
+        raise Stopped(re.sub(r"^\[Errno \d+\] ", "", str(wrong))) from wrong
+    with app.app_context():
+        try:
+            yield app
+        except Refused as refused:
+            kind = Unreadable if refused.refusal.status == 422 else NotDone
+            raise kind(line(refused)) from refused
+        except WrongSetting as wrong:
+            raise Stopped(str(wrong)) from wrong
+        except Exception as error:
+            if stopped := cause(error):
+                raise NotDone(line(stopped)) from error
+            raise
+
+
+house = application
+"""Its name in the first release."""
+
+
+@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+def cli() -> None:
+    """民生微实事 · participatory micro-projects."""
+
+
+@cli.command()
+def init() -> None:
+    """Make the database, or migrate it to the newest schema."""
+    from micro_projects.founding.queries import is_founded
+    from micro_projects.ops import startup
+
+    with application():
+        startup.migrate()
+        founded = is_founded()
+    click.echo("database ready")
+    if not founded:
+        click.echo("next: micro-projects found FILE.xlsx (--template FILE.xlsx writes an empty one), ")
+        click.echo("or micro-projects serve, which prints how to do it in a browser")
+
+
+@cli.command()
+def demo() -> None:
+    """Fill an empty database with the fictional community."""
+    with application() as app:
+        if app.extensions["settings"].production:
+            raise Stopped("the demo is not for production: everybody knows its accounts")
+        _fill_demo(app)
+
+
+@cli.command()
+def serve() -> None:
+    """Serve on 127.0.0.1: web workers and the clockwork, started and stopped together."""
+    from micro_projects.ops import startup
+
+    with application() as app:
+        if app.extensions["settings"].demo:
+            _fill_demo(app)
+        else:
+            startup.migrate_to_serve()
+        startup.check_storage(app)
+        startup.check_key()
+        startup.invite(app)
+    from micro_projects.server.supervisor import serve as run
+
+    sys.exit(run(app))
+
+
+@cli.command()
+@click.option("--until", metavar="TIME", help="Move a demo on to TIME (ISO with zone); not in production.")
+def tick(until: str | None) -> None:
+    """Do all due work now, once."""
+    from micro_projects.community.people.checks import require_own_key
+    from micro_projects.kernel.clock import ManualClock
+    from micro_projects.server.scheduler import Unasked, by_hand, tick
+
+    with application() as app:
+        if until and app.extensions["settings"].production:
+            raise click.UsageError("--until is for demo clocks, not for production")
+        at = _instant(until) if until else None
+        require_own_key()  # in another's folder a round's key would be taken for lost, publicly
+        if at:
+            from micro_projects.demo.filling import skip_to
+
+            skip_to(app, at)
+            app.extensions["clock"] = ManualClock(at)
+        try:
+            click.echo(f"{tick(app) if until else by_hand(app)} done")
+        except Unasked as kind:
+            why = " ".join(f"{type(kind.__cause__).__name__} {kind.__cause__}".split())
+            raise NotDone(f"{kind} could not say what is due; all other work is done: {why}") from kind
+
+
+@cli.command()
+@click.option(
+    "--right", is_flag=True, help="You compared: the machine's clock is right as it is now. Go on by it."
+)
+def clock(right: bool) -> None:
+    """Say what time it is here, and whether the clock has leapt; exit 1 while nothing is done for that."""
+    from micro_projects.web.formatting import ZONE
+    from micro_projects.web.transactions import leapt
+
+    with application() as app:
+        at, steady = app.extensions["clock"].now(), app.extensions.get("steady")
+        if right and steady:
+            steady.note(at)
+        by = leapt(app)
+    click.echo(f"{at.astimezone(ZONE):%Y-%m-%d %H:%M:%S} ({ZONE})")
+    if by is not None:
+        raise NotDone(
+            f"it leapt by {round(by.total_seconds())} seconds, so nothing is done. Compare it with a clock you trust. "
+            "Wrong: put it right (timedatectl), and everything goes on by itself. Right: micro-projects clock --right"
+        )
+
+
+@cli.command()
+@click.option("--json", "as_json", is_flag=True, help="Print the findings as JSON.")
+@click.option(
+    "--files", is_flag=True, help="Read every stored file and compare it with its hash; takes long."
+)
+def doctor(as_json: bool, files: bool = False) -> None:
+    """Check settings, schema, ledger, log and every invariant on the data."""
+    from micro_projects.ops.doctor import examine
+
+    with application() as app:
+        findings = examine(app, files=files)
+    if as_json:
+        click.echo(json.dumps([f._asdict() for f in findings], ensure_ascii=False, indent=1))
+    else:
+        for finding in findings:
+            click.echo(f"{finding.check}: {finding.what}")
+        click.echo(f"{len(findings)} findings")
+    sys.exit(1 if findings else 0)
+
+
+@cli.command("read")
+@click.argument("kind", type=click.Choice("roll accounts calendar bank ballots map prices round".split()))
+@click.argument("file", type=click.File("rb"))
+@click.option("--json", "as_json", is_flag=True, help="Print rows, notes and faults as JSON.")
+@click.option("--opening", metavar="YUAN", help="A statement's opening balance, where the file has none.")
+@click.option("--closing", metavar="YUAN", help="Its closing balance.")
+@click.option("--account", default="", metavar="NUMBER", help="Whose statement it must be.")
+def read_file(
+    kind: str, file: IO[bytes], as_json: bool, opening: str | None, closing: str | None, account: str
+) -> None:
+    """Show how a file people bring is read, without a database; exit 1 when it could not be taken over."""
+    from micro_projects.cli.validate_import import Asked, answer
+    from micro_projects.kernel.money import Money
+    from micro_projects.kernel.refusal import Refused
+    from micro_projects.tables import LARGEST
+
+    try:
+        first, last = (Money.parse(typed) if typed else None for typed in (opening, closing))
+    except Refused as wrong:
+        raise click.UsageError("--opening and --closing are amounts like 12000.50") from wrong
+    found = answer(kind, file.read(LARGEST + 1), Asked(first, last, account))
+    if as_json:
+        click.echo(found.as_json())
+    else:
+        for row in found.rows:
+            click.echo("\t".join(f"{heading} {value}" for heading, value in row.items() if value))
+        for said in (*found.notes, *(f"第 {one['row']} 行：{one['why']}" for one in found.faults)):
+            click.echo(said, err=True)
+    sys.exit(1 if found.faults else 0)
+
+
+@cli.command()
+def tour() -> None:
+    """Play a whole cycle over HTTP on a throw-away copy, printing each step with its page's address."""
+    from micro_projects.demo.tour import tour as run
+
+    sys.exit(run(click.echo))
+
+
+@cli.command()
+@click.argument("path", type=click.Path(path_type=Path, file_okay=False))
+def backup(path: Path) -> None:
+    """Copy the database and the stored files to the folder PATH while everything runs. Keys stay where they are."""
+    from micro_projects.community.files.stores import Folder
+    from micro_projects.ops.backup import back_up, say_damaged, say_lost
+
+    with application() as app:
+        back_up(app, path)
+        say_damaged(Folder(path / "files"))
+        if say_lost():
+            raise NotDone(f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL")
+    click.echo(f"backed up to {path}")
+
+
+@cli.command()
+@click.argument("path", type=click.Path(path_type=Path, exists=True))
+def restore(path: Path) -> None:
+    """Bring back a back-up into an empty database, once its log is found whole."""
+    from micro_projects.community.files import storage
+    from micro_projects.ops import startup
+    from micro_projects.ops.backup import restore as run
+    from micro_projects.ops.backup import say_damaged, say_lost, say_newer, say_restored
+
+    with application() as app:
+        startup.check_database()
+        startup.check_storage(app)
+        begun = run(app, path)
+        say_damaged(storage.store())
+        say_lost()
+        say_newer(path)
+        startup.check_key()
+        say_restored(app, begun)
+
+
+@cli.command()
+@click.argument("url", default="")
+def move(url: str) -> None:
+    """Move the running district from SQLite to the empty PostgreSQL database at URL, and prove that all is there.
+
+    Without URL it is asked for: a command line, and a password in it, is read by everybody on the machine.
+    """
+    from micro_projects.extensions import db
+    from micro_projects.ops.sqlite_to_postgresql import move as run
+
+    with application():
+        proved = run(db.engine, url or click.prompt("postgresql+psycopg://…", hide_input=True))
+    for one in proved:
+        click.echo(f"{one.what:<34} {one.many:>10}  {one.value}")
+    click.echo("equal on both sides, and moved. Nothing is written to the old database any more.")
+    click.echo("next: set MICRO_PROJECTS_DATABASE_URL to the new address and restart the program")
+
+
+def _fill_demo(app: Flask) -> None:
+    from micro_projects.demo import filling
+    from micro_projects.extensions import db
+    from micro_projects.ops import startup
+
+    if filling.is_broken_off(app.extensions["settings"].home):
+        db.session.remove()
+        filling.forget(db.engine)
+    if filling.load(app, startup.migrate):
+        return
+    startup.migrate()
+    if filling.is_filled():
+        filling.go_on(app)
+    else:
+        click.echo("playing the demo's year (once, some minutes) …")
+        filling.play(app)
+
+
+def _instant(typed: str) -> datetime:
+    try:
+        at = datetime.fromisoformat(typed)
+    except ValueError as wrong:
+        raise click.UsageError(f"{typed} is no time; give 2026-03-02T09:00+08:00") from wrong
+    if at.tzinfo is None:
+        raise click.UsageError("the time needs its zone, as in 2026-03-02T09:00+08:00")
+    if not 1900 <= at.year < 2300:
+        raise click.UsageError(f"{typed} is too far off; give a year from 1900 to 2299")
+    return at
+
+
+def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[..., Any]:
+    """Run a package's command inside the application, and sign what it disclosed; a refusal is one line and exit 1."""
+    from functools import wraps
+
+    @wraps(command)
+    def run(*args: Any, **kwargs: Any) -> Any:
+        from micro_projects.disclosure.signing.signer import sign_after
+        from micro_projects.kernel.refusal import Refused
+        from micro_projects.web.errors import line
+
+        with application() as app, app.test_request_context():
+            try:
+                answer = command(*args, **kwargs)
+                if signs:
+                    sign_after(app)
+                return answer
+            except Refused as refused:
+                click.echo(line(refused), err=True)
+                sys.exit(2 if refused.refusal.status == 422 else 1)
+
+    return run
+
+
+# What runs without the application is loaded when asked for: it brings its own libraries, and a start is waited for.
+_AS_ASKED: dict[str, Any] = {"ignore_unknown_options": True, "help_option_names": []}
+
+
+@click.command(context_settings=_AS_ASKED)
+@click.argument("asked", nargs=-1, type=click.UNPROCESSED)
+def witness(asked: tuple[str, ...]) -> None:
+    """Remember a log's head, check that each later one extends it, and cosign with the time (见证)."""
+    from micro_projects.verification.witnessing.command import witness as run
+
+    run.main(list(asked), prog_name="micro-projects witness")
+
+
+@click.command(context_settings=_AS_ASKED)
+@click.argument("asked", nargs=-1, type=click.UNPROCESSED)
+def verify(asked: tuple[str, ...]) -> None:
+    """Check an evidence bundle or an application's log (核对), without database or server."""
+    from micro_projects.verification.verifying.command import run
+
+    sys.exit(run(asked))
+
+
+def attach() -> click.Group:
+    """The whole command line: ours and each package's (``commands.COMMANDS``), run inside the application."""
+    from micro_projects import registry
+    from micro_projects.voting.counting.comparing_command import simulate_command
+    from micro_projects.voting.counting.tally import tally_command
+
+    if "tally" not in cli.commands:
+        cli.add_command(tally_command, "tally")
+        cli.add_command(simulate_command, "simulate")
+        cli.add_command(verify)
+        cli.add_command(witness)
+        for module in registry.modules("commands"):
+            for command in module.COMMANDS:
+                # while keys change, the signer's own next pass says which of them sign
+                cli.add_command(_wrapped(command, signs=command.name != "log"))
+    return cli
+
+
+def _wrapped(command: click.Command, signs: bool) -> click.Command:
+    """A copy that runs inside the application; a package's own command stays as it is."""
+    made = copy(command)
+    if isinstance(made, click.Group):
+        made.commands = {name: _wrapped(sub, signs) for name, sub in made.commands.items()}
+    elif made.callback is not None:
+        made.callback = in_house(made.callback, signs=signs)
+    return made
+
+
+def set_library_defaults() -> None:
+    """For entry points: set the environment variables that libraries read when they are first imported."""
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # numpy's threads only slow down small matrices
+    os.environ.setdefault(
+        "PYPINYIN_NO_PHRASES", "true"
+    )  # we look up single characters: a tenth of the memory
+
+
+def main() -> None:
+    """What ``micro-projects`` runs."""
+    set_library_defaults()
+    terminal.write_anything()
+    with _loading():
+        command = attach()
+    command()

@@ -1,0 +1,223 @@
+"""``micro-projects read``: what a file says, as the application would read it, without application or database."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from typing import Any
+
+from micro_projects.community.people import account_file
+from micro_projects.community.people.roll import rules as roll_rules
+from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.places import calendar_file, map_rules
+from micro_projects.deliberation.discussion.opinions import price_rows
+from micro_projects.deliberation.discussion.opinions.rules import quantity
+from micro_projects.execution.bank.statements import file as statement_file
+from micro_projects.execution.bank.statements.rules import Line, is_of
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.tables import Note, Read, Table, kinds, read, read_workbook
+from micro_projects.tables.reading import EMPTY
+from micro_projects.tables.rows import Fault
+from micro_projects.voting.counting.figures import decimal
+from micro_projects.voting.counting.file_count import read_file
+from micro_projects.voting.entry import table as ballot_table
+from micro_projects.voting.paper import marks as paper_marks
+from micro_projects.voting.paper.rules import NOT_A_MARK, WRONG_SERIAL
+from micro_projects.web.formatting import ZONE
+
+OTHER_ACCOUNT = N_("这是别的账户（%(account)s）的对账单。")
+OF_ACCOUNT = N_("账号：%(account)s")
+BALANCES = N_("期初余额 %(opening)s，期末余额 %(closing)s")
+CHILDREN = N_("第 %(rows)s 行未满 18 周岁，不列入名册。")
+BUDGET = N_("预算：%(budget)s")
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """What a person says beside the file."""
+
+    opening: Money | None = None
+    closing: Money | None = None
+    account: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """Rows by the headings of the sample; with a fault nothing would be taken over."""
+
+    rows: list[dict[str, str]] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    faults: list[dict[str, Any]] = field(default_factory=list)
+
+    def as_json(self) -> str:
+        """For programs."""
+        return json.dumps(
+            {"rows": self.rows, "notes": self.notes, "faults": self.faults}, ensure_ascii=False, indent=1
+        )
+
+
+def answer(kind: str, data: bytes, asked: Asked) -> Answer:
+    """Read `data` as a file of this kind; what refuses it whole is a fault of row 0."""
+    try:
+        return KINDS[kind](data, asked)
+    except Refused as refused:
+        why = "".join(_filled(part, refused.facts) for part in (refused.refusal.why, refused.refusal.next))
+        return Answer(faults=[{"row": refused.facts.get("line", 0), "why": why}])
+
+
+def _filled(why: str, facts: Mapping[str, Any]) -> str:
+    return why % dict(facts) if "%(" in why else why
+
+
+def _answer(rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Sequence[Fault]) -> Answer:
+    return Answer(
+        [{heading: _shown(value) for heading, value in row.items()} for row in rows],
+        [_filled(one.why, one.facts) for one in notes],
+        [
+            {"row": one.line, "why": _filled(one.why, one.facts)}
+            for one in sorted(faults, key=lambda fault: fault.line)
+        ],
+    )
+
+
+def _shown(value: Any) -> str:
+    if isinstance(value, Money):
+        return value.plain()
+    if isinstance(value, bool):
+        return str(int(value))
+    return value.isoformat() if isinstance(value, date) else "" if value is None else str(value)
+
+
+def _by_heading(found: Read, table: Table) -> list[dict[str, Any]]:
+    return [{c.heading: row.cells.get(c.key) for c in table.columns} for row in found.rows]
+
+
+def _roll(data: bytes, _: Asked) -> Answer:
+    found = read(read_workbook(data), ROLL)
+    grids = {row.cells.get("grid", ""): 1 for row in found.rows}
+    lines, faults = roll_rules.read(found.rows, grids, datetime.now(ZONE).date())
+    faults += roll_rules.without_number(lines)
+    children = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
+    words = {"female": "女", "male": "男", **{band: word for word, band in _BANDS.items()}}
+    rows = [
+        {heading: words.get(str(value), value) for heading, value in cells.items()}
+        for row, cells in zip(found.rows, _by_heading(found, ROLL), strict=True)
+        if row.line not in children
+    ]
+    said = [Note(CHILDREN, {"rows": "、".join(map(str, sorted(children)))})] if children else []
+    wrong = [fault for fault in (*found.faults, *faults) if fault.line not in children]
+    return _answer(rows, [*found.notes, *said], wrong)
+
+
+_BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up"}
+
+
+def _accounts(data: bytes, _: Asked) -> Answer:
+    found = read(read_workbook(data), account_file.TABLE)
+    places = {row.cells["place"]: 1 for row in found.rows}
+    _lines, faults = account_file.read(found.rows, places, frozenset())
+    return _answer(_by_heading(found, account_file.TABLE), found.notes, [*found.faults, *faults])
+
+
+def _calendar(data: bytes, _: Asked) -> Answer:
+    found = read(read_workbook(data), calendar_file.CALENDAR)
+    days, faults = calendar_file.read(found.rows)
+    headings = [column.heading for column in calendar_file.CALENDAR.columns]
+    rows = [
+        dict(zip(headings, (day.on, day.working, day.name, day.source, day.provisional), strict=True))
+        for day in days
+    ]
+    return _answer(rows, found.notes, [*found.faults, *faults])
+
+
+def _bank(data: bytes, asked: Asked) -> Answer:
+    found = statement_file.read(data, datetime.now(ZONE).date(), asked.opening, asked.closing)
+    notes, faults = list(found.notes), list(found.faults)
+    for one in found.statements:
+        if one.account:
+            notes.append(Note(OF_ACCOUNT, {"account": one.account}))
+        notes.append(Note(BALANCES, {"opening": one.opening, "closing": one.closing}))
+        if asked.account and not is_of(one.account, asked.account):
+            faults.append(Fault(0, OTHER_ACCOUNT, {"account": one.account}))
+    return _answer([_line(line) for one in found.statements for line in one.lines], notes, faults)
+
+
+def _line(line: Line) -> dict[str, Any]:
+    out = line.amount < Money(0)
+    return {
+        "交易日期": line.on,
+        "借方金额": -line.amount if out else None,
+        "贷方金额": None if out else line.amount,
+        "余额": line.balance,
+        "对方户名": line.name,
+        "对方账号": line.number,
+        "摘要": line.text,
+        "流水号": line.serial,
+    }
+
+
+def _ballots(data: bytes, _: Asked) -> Answer:
+    found = ballot_table.table(data)
+    rows, faults = [], list(found.faults)
+    for row in found.rows:
+        marks = paper_marks.tokens(row.cells["marks"])
+        wrong = next((mark for mark in marks if not paper_marks.is_mark(mark)), "")
+        faults += [
+            Fault(row.line, EMPTY, {"column": name})
+            for name, cell in (("票号", row.cells["serial"]), ("选择", marks))
+            if not cell
+        ]
+        if wrong:
+            faults.append(Fault(row.line, NOT_A_MARK.why, {"typed": wrong[:20]}))
+        serial = re.sub(r"[\s\-]", "", kinds.compact(row.cells["serial"]))
+        if serial and not re.fullmatch("[0-9]{8}", serial):
+            faults.append(Fault(row.line, WRONG_SERIAL.why, {"typed": row.cells["serial"][:40]}))
+        rows.append({"票号": serial, "选择": " ".join(marks)})
+    in_doubt = [str(row.line) for row in found.rows if isinstance(row.cells["marks"], ballot_table.InDoubt)]
+    said = [Note(ballot_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
+    return _answer(rows, [*said, *found.notes], faults)
+
+
+def _map(data: bytes, _: Asked) -> Answer:
+    made = map_rules.read(data, map_rules.codes_in(data))
+    return _answer([{"网格编号": grid.code} for grid in made.grids], [], [])
+
+
+def _prices(data: bytes, _: Asked) -> Answer:
+    found = price_rows.read_prices(read_workbook(data))
+    rows = [
+        {"名称": i.item, "单位": i.unit, "数量": quantity(i.quantity), "单价": i.unit_price, "合价": i.amount}
+        for i in (row.cells["row"] for row in found.rows)
+    ]
+    return _answer(rows, found.notes, found.faults)
+
+
+def _round(data: bytes, _: Asked) -> Answer:
+    found = read_file(data)
+    rows = [
+        {
+            "编号": one.project.id,
+            "名称": one.project.name,
+            "费用": decimal(one.project.cost),
+            "得票": one.votes,
+        }
+        for one in found.published
+    ]
+    notes = [Note(BUDGET, {"budget": decimal(found.budget)}), *(Note(n.words, n.facts) for n in found.notes)]
+    return _answer(rows, notes, [])
+
+
+KINDS: Mapping[str, Callable[[bytes, Asked], Answer]] = {
+    "roll": _roll,
+    "accounts": _accounts,
+    "calendar": _calendar,
+    "bank": _bank,
+    "ballots": _ballots,
+    "map": _map,
+    "prices": _prices,
+    "round": _round,
+}

@@ -1,0 +1,1 @@
+"""Database infrastructure: transactions, triggers, column types, dialects and the query cache."""

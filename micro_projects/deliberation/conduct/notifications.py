@@ -1,0 +1,57 @@
+"""What conduct writes to people: never what was said, never who reported it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters import passing_on
+from micro_projects.community.places import queries as places
+from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.review_queries import Deciders
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.i18n.messages import say
+
+REPORTED = N_("有居民举报了一条发言，请在%(until)s前决定隐藏还是保留；逾期会公开。")
+APPEALED = N_("有居民对隐藏发言的决定提出申诉，请在%(until)s前决定；逾期会公开。")
+OVERDUE = N_("一件对发言的举报逾期没有处理，转到您这里，请在%(until)s前决定。")
+HIDDEN = N_("您的一条发言被隐藏，理由见决定。不服可以在%(until)s前申诉一次。")
+TELL_HIDDEN = N_(
+    "有居民的一条发言被隐藏，本人收不到消息。请告诉本人：不服可以在%(until)s前申诉一次，要先在窗口开通账号。"
+)
+LONGER = N_("系统曾经打不开，您对隐藏发言申诉的期限顺延到%(until)s。")
+LONGER_BY_HOLIDAYS = N_("放假安排有变，您对隐藏发言申诉的期限顺延到%(until)s。")
+HID = N_("您举报的发言已经隐藏，理由见决定。")
+KEPT = N_("您举报的发言没有隐藏，理由见决定。")
+QUOTED = N_("一条被隐藏的发言此前被公示引用，还留在公开日志里；请决定是否提出遮盖。")
+APPEAL_RECEIVED = N_("您的申诉已登记，最迟%(until)s决定。")
+RESTORED = N_("您的申诉成立，发言已经恢复显示。")
+CONFIRMED = N_("您的申诉不成立，发言仍然隐藏，理由见决定。")
+
+
+def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datetime) -> None:
+    """One message about a review."""
+    facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
+    if msgid in (HID, KEPT):
+        facts["private"] = True
+    inbox.send(people, say(msgid, **facts), f"/words/reviews/{review.token}", now)
+
+
+def to_author(review: WordsReview, now: datetime) -> None:
+    """That the words are hidden. Where no letter reaches the author, a worker is led to them at the counter."""
+    to([review.author_id], HIDDEN, review, now)
+    if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
+        counter = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
+        told = say(TELL_HIDDEN, until=review.due_at)
+        confided = calls.knows("confided_to", review.kind)
+        if confided and (alone := calls("confided_to", review.kind, review.said_id)):
+            inbox.send(alone, told, counter, now, at_once=True)
+        else:
+            passing_on.ask_workers(review.path, [(told, counter)], now)
+
+
+def to_office(review: WordsReview, deciders: Deciders, msgid: str, now: datetime) -> None:
+    """The same to all who hold the office it lies with and may decide."""
+    to(deciders.holders[review.office] - deciders.apart, msgid, review, now)

@@ -1,0 +1,141 @@
+"""What the council answers to other packages, and what it hears from them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from flask_babel import gettext as _
+from sqlalchemy import ColumnElement, exists, select
+
+from micro_projects.community.journal.models import IsSubject, SubjectRow
+from micro_projects.community.places.models import Place
+from micro_projects.deliberation.council.committee import actions as committee_actions
+from micro_projects.deliberation.council.committee import rules as committee_rules
+from micro_projects.deliberation.council.desk import desk
+from micro_projects.deliberation.council.live import now as live
+from micro_projects.deliberation.council.minutes import actions as minutes_actions
+from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
+from micro_projects.deliberation.council.minutes.models import Minutes
+from micro_projects.deliberation.council.motions import vote_effects
+from micro_projects.deliberation.council.motions.queries import select_with_office
+from micro_projects.deliberation.council.seats import desk as seat_desk
+from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.disclosure.log.models import Lot
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.subject import Described
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import now as door_now
+
+
+def describe(ids: Sequence[int]) -> dict[int, Described]:
+    """A session as others speak of it."""
+    rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids)))
+    return {r[0]: Described(_("议事会会议%(code)s", code=r[1]), f"/sessions/{r[1]}") for r in rows}
+
+
+def committee_described(ids: Sequence[int]) -> dict[int, Described]:
+    """A standing committee as others speak of it."""
+    rows = db.session.execute(
+        select(SubjectRow.id, SubjectRow.code, Place.code)
+        .join(Place, Place.id == SubjectRow.place_id)
+        .where(SubjectRow.id.in_(ids))
+    )
+    return {r[0]: Described(_("常务委员会%(code)s", code=r[1]), f"/c/{r[2]}/council/committee") for r in rows}
+
+
+def interested(subject_id: int) -> set[int]:
+    """Nobody has a private interest in a session as such."""
+    return set()
+
+
+def panel_members(place_id: int, now: datetime | None = None) -> list[int]:
+    """Council members in office: who may be drawn into a panel. `now` defaults to the clock's time."""
+    today = (now or door_now()).astimezone(ZONE).date()
+    return [m.person_id for m in queries.members(place_id, today)]
+
+
+def being_voted_on(ids: Sequence[int]) -> bool:
+    """Whether the council is voting, just now, on a motion about one of these."""
+    query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
+    query = query.where(Motion.state == "voting", AgendaItem.subject_id.in_(ids))
+    return db.session.scalar(query.limit(1)) is not None
+
+
+def decided_in_office(subject_id: int, now: datetime) -> bool:
+    """Whether it is the sub-district that decides a motion about it in this act, in the council's place."""
+    query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
+    query = query.where(AgendaItem.subject_id == subject_id, Motion.state.in_(("granted", "denied")))
+    return db.session.scalar(query.where(Motion.state_since == now).limit(1)) is not None
+
+
+def minuted_elsewhere(subject: IsSubject) -> bool:
+    """Whether the session that has it before it just now belongs to another cycle."""
+    query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
+    query = query.join(SubjectRow, SubjectRow.id == CouncilSession.id).where(
+        AgendaItem.subject_id == subject.id,
+        CouncilSession.state == "open",
+        SubjectRow.cycle_id.is_distinct_from(subject.cycle_id),
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
+def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
+    """The procedure of a session was objected to, rightly: its results are void, its items due again."""
+    if outcome == "procedure":
+        vote_effects.void_session(by, subject_id, now)
+
+
+def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime) -> None:
+    """Proposals returned to deliberation (D2 upheld): what the council decided about them is void."""
+    if act == "return":
+        decisions_void(proposals, by, now)
+
+
+def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
+    """The same of proposals that stay where they are."""
+    vote_effects.void_about_each(by, [one.id for one in proposals], now)
+
+
+def proposal_moved(proposal: Any, act: str, now: datetime) -> None:
+    """The same of one, by whoever took its step."""
+    if act == "return":
+        vote_effects.void_about(queries.who_took(proposal.ref, "proposal.return"), proposal.id, now)
+
+
+def lot_wanted() -> ColumnElement[bool]:
+    """Until the minutes stand, or their signers are drawn anew."""
+    return exists().where(
+        Minutes.session_id == Lot.subject_id, Minutes.lot_id == Lot.id, Minutes.stood_at.is_(None)
+    )
+
+
+ANSWERS = {
+    ("lot_wanted", LOT_PURPOSE): lot_wanted,
+    ("describe", "session"): describe,
+    ("interested", "session"): interested,
+    ("panel_members", "place"): panel_members,
+    ("being_voted_on", "proposal"): being_voted_on,
+    ("decided_in_office", "proposal"): decided_in_office,
+    ("with_office", "proposal"): select_with_office,
+    ("minuted_elsewhere", "proposal"): minuted_elsewhere,
+    ("objection_upheld", "session"): objection_upheld,
+    ("desk", "council"): desk,
+    ("desk", "council_seats"): seat_desk.desk,
+    ("agenda_due", committee_rules.SET): committee_actions.set_due,
+    ("motion_decided", committee_rules.SET): committee_actions.set_decided,
+    ("agenda_due", committee_rules.REPORT): committee_actions.report_due,
+    ("motion_decided", committee_rules.REPORT): committee_actions.report_decided,
+    ("describe", "standing_committee"): committee_described,
+    ("interested", "standing_committee"): interested,
+}
+LISTENS = (
+    ("lot_drawn", LOT_PURPOSE, minutes_actions.signers_drawn),
+    ("proposals_moved", "proposal", proposals_moved),
+    ("decisions_void", "proposal", decisions_void),
+    ("role_given", "person", live.members_changed),
+    ("role_ended", "person", live.members_changed),
+)

@@ -1,0 +1,87 @@
+"""What notices hears from the packages below, and answers: C1, panels drawn, the desk."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, exists
+
+from micro_projects.community.people import queries as people
+from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure import desk
+from micro_projects.disclosure.facts import own_parts
+from micro_projects.disclosure.log import queries as log_queries
+from micro_projects.disclosure.log import standing
+from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.disclosure.notices import actions, previewing
+from micro_projects.disclosure.objections import handling as objection_handling
+from micro_projects.disclosure.objections import queries as objection_queries
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.disclosure.redactions.queries import sentence_entered, sentence_withheld
+from micro_projects.kernel import canonical
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.i18n.messages import say
+
+PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(pool)s，任何名册内居民都可以提出异议。")
+
+
+def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
+    """C1: the frozen pack, in full, with its hash."""
+    assert cycle.pack_hash is not None
+    answer = objection_queries.upheld_answer(supersedes.id, cycle.id) if supersedes else None
+    actions.post_notice(
+        by,
+        "C1",
+        cycle.subject,
+        [cycle.ref],
+        say(PACK, year=cycle.year, pool=Money(cycle.pack.pool)),
+        now,
+        facts={
+            "cycle": cycle.code,
+            "pack": canonical.load(cycle.pack_json.encode()),
+            "pack_hash": cycle.pack_hash.hex(),
+            "phases": standing.phases_of(cycle),
+            "roll": people.roll_size(cycle.place_id),
+            "year": cycle.year,
+            **({"correction": own_parts.said(answer)} if answer else {}),
+        },
+        supersedes=supersedes,
+        reason_code="fact" if supersedes else None,
+    )
+
+
+def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
+    """C1, a fact: the answer says what was wrong; the frozen pack goes on notice again, in full."""
+    post_pack(cycles.by_id(subject_id), by, now, supersedes=notice)
+
+
+def lot_wanted() -> ColumnElement[bool]:
+    """Until the objection is over, or another panel is drawn."""
+    return exists().where(Objection.panel_lot_id == Lot.id, Objection.state.in_(("received", "acknowledged")))
+
+
+ANSWERS: dict[tuple[str, str], object] = {
+    ("lot_wanted", "panel"): lot_wanted,
+    ("objection_upheld", "cycle"): objection_upheld,
+    ("sentence_entered", "project"): sentence_entered,
+    ("sentence_withheld", "project"): sentence_withheld,
+    ("desk", "notices"): desk.items,
+    ("preview_page", "disclosure"): previewing.page,
+}
+LISTENS = (
+    ("cycle_opened", "cycle", post_pack),
+    ("cycle_opened", "cycle", standing.cycle_opened),
+    ("cycle_postponed", "cycle", standing.cycle_postponed),
+    ("cycle_ended", "cycle", standing.cycle_ended),
+    ("cycle_unfinished", "cycle", log_queries.unfinished),
+    ("cycle_waits", "cycle", log_queries.cycle_waits),
+    ("calendar_made", "place", standing.calendar_made),
+    ("roll_drawn_up", "place", standing.roll_drawn_up),
+    ("role_given", "person", standing.role_given),
+    ("role_ended", "person", standing.role_ended),
+    ("password_reset", "person", standing.password_reset),
+    ("lot_drawn", "panel", objection_handling.seat_panel),
+)

@@ -1,0 +1,122 @@
+"""What objectors, handlers and authors are told."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime
+from typing import Any
+
+from micro_projects.community.journal import interested as parts
+from micro_projects.community.letters import passing_on
+from micro_projects.community.letters.actions import send, together
+from micro_projects.community.people.queries import holders
+from micro_projects.disclosure.log import queries
+from micro_projects.disclosure.log.kinds import KINDS
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.disclosure.objections import queries as objections
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Subject
+from micro_projects.web.i18n.messages import say
+
+POSTED = N_("“%(subject)s”有新的公示：%(what)s。请您核对；有不同意见，公示期内可以提出异议。")
+RECEIVED = N_("您的异议%(code)s已登记，最迟%(due)s受理；办结之前相关事项不会进入下一步。")
+ACKNOWLEDGED = N_("您的异议%(code)s已受理，最迟%(due)s答复。")
+REJECTED = N_("您的异议%(code)s已答复：不成立。不同意的话，%(due)s前可以申请复核；不申请则按答复办结。")
+APPEALED = N_("您对异议%(code)s的答复申请复核已登记，最迟%(due)s受理；办结之前仍然暂缓。")
+TELL_OF_APPEAL = N_(
+    "异议%(code)s已答复：不成立。提出人收不到消息，请登记这件异议的同事告诉本人：%(due)s前可以申请复核，窗口可以代办。"
+)
+LONGER = N_("系统曾经打不开，您对异议%(code)s申请复核的期限顺延到%(due)s。")
+LONGER_BY_HOLIDAYS = N_("放假安排有变，您对异议%(code)s申请复核的期限顺延到%(due)s。")
+FINAL = N_("您的异议%(code)s已由区里作出最后答复：不成立。")
+FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：不成立。")
+UPHELD = N_("您的异议%(code)s成立。后续怎么办见答复。")
+HANDLE = N_("异议%(code)s请您办理，最迟%(due)s。")
+DRAWN = N_("您被抽中参加异议%(code)s的三人小组，请最迟%(due)s表决。")
+DRAWN_FEWER = N_("您被抽中参加异议%(code)s的抽签小组，请最迟%(due)s表决。")
+EXTENDED = {
+    "outage": N_("公示%(notice)s期间系统曾打不开，截止时间顺延到%(ends)s。"),
+    "unposted": N_(
+        "公示%(notice)s到期时没有登记在张贴，截止时间顺延到%(ends)s；请社区工作者尽快张贴并登记。"
+    ),
+    "posted_late": N_("公示%(notice)s张贴晚了，截止时间顺延到%(ends)s。"),
+    "taken_down": N_("公示%(notice)s曾经没有贴着，截止时间顺延到%(ends)s。"),
+    "calendar": N_("公示%(notice)s期间有工作日改为放假，截止时间顺延到%(ends)s。"),
+}
+RELEASED = N_("“%(subject)s”的%(what)s期满，没有未办结的异议，可以进入下一步。")
+HELD = N_("有人对%(subject)s提出异议%(code)s，办结之前暂缓进入下一步；最迟%(due)s受理。")
+ANSWERED = {
+    "upheld": N_("对%(subject)s的异议%(code)s成立，后续怎么办见答复。"),
+    "rejected": N_("对%(subject)s的异议%(code)s已答复：不成立；提出人申请复核的时间过后放行。"),
+    "settled": N_("对%(subject)s的异议%(code)s经最后一级复核不成立，就此办结。"),
+}
+ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部门，最迟%(due)s办理。")
+
+
+def about(people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any) -> None:
+    """One message about an objection."""
+    send(people, say(msgid, code=code, **facts), f"/objections/{code}", now)
+
+
+def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None:
+    """The workers hear of a rejection that they can appeal for somebody whom no letter reaches; not who that is."""
+    entered = [one for one in decided if one.state == "rejected" and one.channel != "web"]
+    if unreached := set(passing_on.without_address([one.person_id for one in entered])):
+        told = [
+            (say(TELL_OF_APPEAL, code=one.code, due=one.due_at), f"/objections/{one.code}")
+            for one in entered
+            if one.person_id in unreached
+        ]
+        passing_on.ask_workers(notice.path, told, now)
+
+
+def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
+    """A notice speaks of what these people made or have an interest in, by its title."""
+    what, url = say(KINDS[notice.kind].name), _of(notice)
+    with together():
+        for title, persons in people.items():
+            send(persons, say(POSTED, what=what, subject=title), url, now)
+
+
+def interested(notice: Notice) -> set[int]:
+    """Who has a part in what a notice speaks of: authors, contractors, kin."""
+    return parts.in_any(Subject(one.subject.kind, one.subject.id) for one in queries.subjects(notice.id))
+
+
+def extended(notice: Notice, reason: str, now: datetime) -> None:
+    """A period became longer: who has a part, may appeal or objects, and where the sheet is missing the workers."""
+    people = interested(notice) | calls("may_appeal", "notice", notice)
+    if reason == "unposted":
+        people |= {h.person_id for h in holders(notice.path, now, ("worker",))}
+    of_end(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)
+
+
+def of_end(people: set[int], objectors: set[int], msgid: str, notice: Notice, now: datetime) -> None:
+    """When a period ends; privately to whoever hears of it only for having objected without their name."""
+    facts = {"notice": notice.code, "ends": notice.ends_at}
+    shielded = (objectors & objections.objectors(notice.id, shielded=True)) - people if objectors else set()
+    send((people | objectors) - shielded, say(msgid, **facts), _of(notice), now)
+    send(shielded, say(msgid, **facts, due=notice.ends_at, private=True), _of(notice), now)
+
+
+def released(notice: Notice, subject: Subject, title: str, now: datetime) -> None:
+    """Its gate opened."""
+    if calls.knows("interested", subject.kind):
+        people = set(calls("interested", subject.kind, subject.id))
+        send(people, say(RELEASED, what=say(KINDS[notice.kind].name), subject=title), _of(notice), now)
+
+
+def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
+    """An objection holds what these people have a part in; by whom it was made is not said."""
+    send(people, say(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now)
+
+
+def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: datetime) -> None:
+    """An objection to what these people have a part in was answered."""
+    send(people, say(ANSWERED[outcome], code=objection, subject=about), f"/objections/{objection}", now)
+
+
+def _of(notice: Notice) -> str:
+    return f"/notices/{notice.code}"

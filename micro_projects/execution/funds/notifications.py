@@ -1,0 +1,38 @@
+"""What is written to the office whose record the other one sent back."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import queries as people
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.i18n.messages import Sentence
+
+TOP_UP_DECLINED = N_("您登记的追加拨款（%(document)s）被退回，没有入账。请对照文件，需要时重新登记。")
+FREEZE_DECLINED = N_("您登记的冻结（%(document)s）被退回，钱没有冻结。请对照文书，需要时马上重新登记。")
+FREEZE_KEPT = N_("您登记的解冻（%(document)s）被退回，钱仍然冻结。请对照文书，需要时重新登记。")
+OF_PREDECESSOR = N_(
+    "已经离任的同事登记的一笔（%(document)s）被退回，没有生效。请打开核对，需要时马上重新登记。"
+)
+
+
+def sent_back(
+    by: Actor,
+    to: int | None,
+    words: Sentence,
+    cycle: Cycle,
+    page: str,
+    now: datetime,
+    office: str = "district",
+) -> None:
+    """Tell whoever recorded it, or who has their `office` now; not who took it back. `page`: below the money's."""
+    place, at_once = cycle.code.rpartition("-")[0], words.msgid == FREEZE_DECLINED
+    told = {one.person_id for one in people.holders(cycle.path, now, (office,))}
+    if to in told:
+        told = {to}
+    else:
+        words = Sentence(OF_PREDECESSOR, words.facts)
+    inbox.send(told - {by.id}, words, f"/c/{place}/{cycle.year}/money/{page}", now, at_once=at_once)

@@ -1,0 +1,290 @@
+"""What projects answer and hear."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import Select, select
+
+from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.disclosure.notices.actions import shut_gates
+from micro_projects.execution import clock_queries
+from micro_projects.execution.acceptance import actions as acceptance_actions
+from micro_projects.execution.acceptance import queries as acceptance_queries
+from micro_projects.execution.contracts import actions as contract_actions
+from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.desk import desk
+from micro_projects.execution.ending import termination_actions
+from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
+from micro_projects.execution.procurement import actions as procurement_actions
+from micro_projects.execution.procurement import award_actions as procurement_award_actions
+from micro_projects.execution.procurement import newcomer_actions
+from micro_projects.execution.procurement import queries as procurement_queries
+from micro_projects.execution.project import (
+    actions,
+    asked_queries,
+    award_queries,
+    overdue_actions,
+    queries,
+    waiting,
+)
+from micro_projects.execution.project.disclosing import as_corrected
+from micro_projects.execution.project.machine import STATES
+from micro_projects.execution.project.models import Project, Termination
+from micro_projects.execution.settlement import actions as settlement_actions
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals.proposal.life import ANSWERS_NOW
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web import transactions
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
+
+
+def describe(ids: Sequence[int]) -> dict[int, Described]:
+    """A project as others speak of it."""
+    rows = db.session.scalars(*_with_ids(list(ids)))
+    return {p.id: Described(p.title, f"/projects/{p.code}") for p in rows}
+
+
+@built_once
+def _with_ids(ids: Sequence[int]) -> Select[Project]:
+    return select(Project).where(Project.id.in_(ids))
+
+
+def interested(subject_id: int) -> set[int]:
+    """Its proposal's authors, and whoever speaks for a firm that was awarded it."""
+    return asked_queries.interested(subject_id)
+
+
+def firms(subject_id: int) -> set[str]:
+    """The credit codes of firms that were awarded it or signed: council members who work there stand aside."""
+    return asked_queries.firms(subject_id)
+
+
+def site(subject_id: int) -> tuple[int, int] | None:
+    """Where it lies: where its proposal does."""
+    there: tuple[int, int] | None = calls("site", "proposal", queries.by_id(subject_id).proposal_id)
+    return there
+
+
+def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:
+    """How much money the variations that wait for the council move, by project."""
+    return asked_queries.variation_amounts(ids)
+
+
+def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
+    """P14: a project is born, its money committed (X1)."""
+    cost = asked_queries.resolved_cost(proposal.id)
+    if cost is None:
+        cost = opinions.price(proposal.id)
+    if cost is None:
+        cost = proposal.estimate
+    actions.bear(proposal, cost, asked_queries.location(proposal.id, proposal.version), by, now)
+
+
+def waits_for(subject_id: int, notice: Any) -> bool:
+    """Whether a step waits for that notice: of a terminated project only a firm's suspension does.
+
+    None waits for that of an award that fell, or that falls now because its firm is suspended.
+    """
+    if notice.kind != "E7" and queries.by_id(subject_id).state == "terminated":
+        return False
+    if notice.kind != "E1":
+        return True
+    made = award_queries.award(subject_id)
+    return made is not None and firm_queries.suspended_until(made.contractor_id, transactions.now()) is None
+
+
+def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
+    """E1, E3, E6, E7 let go."""
+    project = queries.by_id(subject_id)
+    if kind == "E1" and project.state == "procuring" and procurement_queries.award_let_go(project.id):
+        if not procurement_award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
+            contract_actions.award_stands(project, now)
+    elif kind == "E3" and project.state == "accepted":
+        settlement_actions.begin_settling(by, project, now)
+    elif kind == "E3" and project.state == "settling" and not waiting.is_open(project, "settle"):
+        waiting.begin(project, "settle", "finance", now)  # it rested while the corrected notice hung
+    elif kind == "E6":
+        variation_actions.variation_stands(project, by, now)
+    elif kind == "E7":
+        firm_suspension_actions.suspension_stands(project, by, now)
+    if kind in overdue_actions.BEHIND.values():
+        overdue_actions.move_limits(by, project, now)
+
+
+def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
+    """The table of outcomes for E1, E3, E6, E7."""
+    project = queries.by_id(subject_id)
+    if outcome != "fact":
+        shut_gates([as_corrected(notice, project)], [project.id])
+    if notice.kind == "E1":
+        procurement_award_actions.award_upheld(by, project, outcome, notice, now)
+    elif notice.kind == "E3":
+        acceptance_actions.acceptance_upheld(by, project, outcome, notice, now)
+    elif notice.kind == "E6":
+        variation_actions.variation_upheld(by, project, outcome, notice, now)
+    elif notice.kind == "E7":
+        firm_suspension_actions.suspension_upheld(by, project, outcome, notice, now)
+
+
+FREEZING = ("money.frozen", "money.thawed")
+HOLDING = (
+    *FREEZING,
+    *("finding.hold", "finding.hold_lifted"),
+    *("project.termination_proposed", "project.termination_lost", "project.account_reply"),
+)
+
+
+def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
+    """What holds a step began or ended."""
+    if kind.startswith("objection.") or kind in HOLDING:
+        overdue_actions.move_limits(CLOCK_ACTOR, queries.by_id(ref.id), at)
+
+
+def disclosed_of_cycle(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
+    """The money of all its projects was frozen, or moves again."""
+    if kind in FREEZING:
+        for project in clock_queries.waiting_in(ref.id, tuple(overdue_actions.HELD)):
+            overdue_actions.move_limits(CLOCK_ACTOR, project, at)
+
+
+def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Variations that wait for the council's motion."""
+    asked = asked_queries.variations_for_council(place_id)
+    until = waiting.until([p for p, _ in asked], "vary_council")
+    return [
+        AgendaDue(
+            p.ref,
+            p.code,
+            say(N_("项目“%(title)s”的变更"), title=p.title),
+            say(
+                N_(
+                    "同意项目“%(title)s”第%(number)d号变更：金额变化%(amount)s，工期变化%(days)d天。理由：%(reason)s"
+                ),
+                title=p.title,
+                number=v.number,
+                amount=v.amount,
+                days=v.days,
+                reason=v.reason_told,
+            ),
+            until=until.get(p.id),
+        )
+        for p, v in asked
+    ]
+
+
+def vary_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """The motion on a variation was declared."""
+    variation_actions.variation_decided(queries.by_id(subject_id), choice == "carry", by, now)
+
+
+TERMINATE = {
+    "contractor": N_("同意终止项目“%(title)s”，责任在承接单位。%(side)s理由：%(reason)s"),
+    "community": N_("同意终止项目“%(title)s”，责任在街道或社区。%(side)s理由：%(reason)s"),
+    "nobody": N_("同意终止项目“%(title)s”，谁都没有责任。%(side)s理由：%(reason)s"),
+}
+
+
+SIDE = N_("承接单位的说明见项目页。")
+SILENT = N_("承接单位没有按期说明情况。")
+
+
+def _side(made: Termination) -> Sentence | str:
+    """Where the council reads the firm's side; what comes late changes nothing of a motion that was called."""
+    if made.hear_until is None:
+        return ""
+    return say(SIDE if made.heard_at and made.heard_at <= made.hear_until else SILENT)
+
+
+def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Terminations that wait for the council's motion: once the firm was heard, or had its time."""
+    asked = asked_queries.terminations_for_council(place_id, now)
+    until = waiting.until([p for p, _ in asked], "terminate_council")
+    return [
+        AgendaDue(
+            p.ref,
+            p.code,
+            say(N_("终止项目“%(title)s”"), title=p.title),
+            say(TERMINATE[t.fault], title=p.title, side=_side(t), reason=t.reason_told),
+            until=until.get(p.id),
+        )
+        for p, t in asked
+    ]
+
+
+def terminate_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """The motion to terminate was declared."""
+    termination_actions.termination_decided(queries.by_id(subject_id), choice == "carry", by, now)
+
+
+def cycle_unfinished(cycle_id: int) -> bool:
+    """Whether a project of the cycle is not final, or an advance is still to come back."""
+    return asked_queries.is_unfinished(cycle_id)
+
+
+def proposal_life(proposal_id: int) -> dict[str, str] | None:
+    """The project a proposal became, for the proposal's page."""
+    state = db.session.get_one(Proposal, proposal_id).state  # on its page it is loaded already
+    if state not in ("approved", "urgent", "ratified", "not_ratified"):
+        return None
+    born = asked_queries.of_proposal(proposal_id)
+    if born is None:
+        return None
+    said = ENDED.get(born.state, None if state == "approved" else ANSWERS_NOW[state])
+    return {
+        "title": _("项目：%(state)s", state=_(STATES[born.state])),
+        "url": url_for("projects.project", code=born.code),
+        "now": _(said) if said else _("已经立项，项目%(state)s。", state=_(STATES[born.state])),
+    }
+
+
+ENDED = {
+    "closed": N_("已经办成，项目结项；花了多少钱、办得怎么样，见项目页。"),
+    "closed_with_reservations": N_("项目已结项，但有保留意见；哪里没有解决、花了多少钱，见项目页。"),
+    "terminated": N_("项目已经终止；原因和余款去向见项目页。"),
+}
+"""What became of a proposal whose project is over."""
+
+
+ANSWERS = {
+    ("describe", "project"): describe,
+    ("interested", "project"): interested,
+    ("has_interest", "project"): asked_queries.has_interest_in,
+    ("firms", "project"): firms,
+    ("owns_file", "project"): asked_queries.owns_file,
+    ("site", "project"): site,
+    ("waits_for", "project"): waits_for,
+    ("motion_amounts", "project.vary"): vary_amounts,
+    ("objection_upheld", "project"): objection_upheld,
+    ("agenda_due", "project.vary"): vary_due,
+    ("motion_decided", "project.vary"): vary_decided,
+    ("agenda_due", "project.terminate"): terminate_due,
+    ("motion_decided", "project.terminate"): terminate_decided,
+    ("said", "impression"): acceptance_queries.said,
+    ("file_only_for", "impression"): acceptance_queries.photo_only_for,
+    ("photo_of", "impression"): acceptance_queries.photo_of,
+    ("desk", "projects"): desk,
+}
+LISTENS = (
+    ("proposal_approved", "proposal", proposal_approved),
+    ("gate_opened", "project", gate_opened),
+    ("disclosed", "project", disclosed),
+    ("disclosed", "cycle", disclosed_of_cycle),
+    ("cycle_unfinished", "cycle", cycle_unfinished),
+    ("cycle_waits", "cycle", asked_queries.cycle_waits),
+    ("proposal_life", "proposal", proposal_life),
+    ("restored", "place", procurement_actions.restored),
+    ("role_given", "person", newcomer_actions.compare),
+    ("role_ended", "person", newcomer_actions.after_leaving),
+)

@@ -1,0 +1,25 @@
+"""Messages about confidential cases: only that something waits. Others see a phone's screen."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from micro_projects.community.letters import actions as inbox
+from micro_projects.kernel.refusal import N_
+from micro_projects.web.i18n.messages import say
+
+WAITS = N_("有一件只给您本人看的事，请登录以后打开看一看。")
+LATE = N_("居民问法律顾问的一个问题逾期没有答复，请提醒法律顾问。")
+NOBODY = N_("居民问法律顾问的一个问题逾期没有答复：社区现在没有法律顾问，请尽快安排。")
+URL = "/private"
+
+
+def tell(people: Iterable[int | None], now: datetime) -> None:
+    """The same words, whatever it is about."""
+    inbox.press(people, say(WAITS), URL, now)
+
+
+def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:
+    """The committee: somebody waits for an answer; not who, nor for which."""
+    inbox.send(people, say(LATE if counsel else NOBODY), f"/c/{place}/mediation", now, at_once=True)

@@ -1,0 +1,80 @@
+"""What the clock does: says what is late and hands it one level up, asks again, lets rest. It never says "solved"."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal.actions import move
+from micro_projects.community.letters.actions import together
+from micro_projects.community.places import queries as places
+from micro_projects.disclosure.log.disclosing import many
+from micro_projects.execution.firms.suspension_actions import suspend
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require
+from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
+from micro_projects.neighbourhood.service_requests.dispatching import assign_all, note, turn
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import MACHINE
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import say
+
+
+def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
+    """Not answered in time: disclosed with the office that let it lie, and given to the next."""
+    note_all_overdue(by, [matter], now)
+
+
+def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> None:
+    """The same for all that one office let lie of one duty in one place, due at the same moment."""
+    require(matters, rules.NOT_DUE)
+    first = matters[0]
+    place = places.by_id(first.place_id)  # held here, so that no disclosure has to read it again
+    permit(by, "matter.note_overdue", place.id, first.path)
+    require(all(one.state == "dispatched" and _is_due(one, now) for one in matters), rules.NOT_DUE)
+    office, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
+    assert until is not None
+    db.session.add_all(turn(one, "overdue", by, now) for one in matters)
+    for one in matters:
+        one.overdue_at = one.overdue_at or now
+    assign_all(matters, rules.ABOVE[office], now, reporters)
+    with many(), together():
+        for one in matters:
+            journal.write(by, "matter.overdue", one.ref, now, was=office, office=one.office)
+            notifications.to(
+                reporters[one.id], notifications.ON if one.office != office else notifications.STILL, one, now
+            )
+            disclosing.overdue(one, office, until, now)
+    if office == "contractor":  # a defect left lying is a ground for not contracting the firm for a while
+        for one in matters:
+            assert one.about_id is not None
+            why = say(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
+            suspend(by, projects.by_id(one.about_id), "defect", why, now, known_at=one.reported_at)
+
+
+def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
+    """Four weeks after the answer: is it still solved?"""
+    permit(by, "matter.ask_again", matter.place_id, matter.path)
+    require(matter.asked == 1 and _is_due(matter, now), rules.NOT_DUE)
+    note(matter, "ask_again", by, now)
+    matter.asked, matter.due_at = 2, now + rules.REPLY
+    db.session.flush()
+    journal.write(by, "matter.ask_again", matter.ref, now)
+    notifications.to(queries.asked(matter), notifications.ASK_AGAIN, matter, now)
+
+
+def rest(by: Actor, matter: Matter, now: datetime) -> None:
+    """Nobody replied to the second question: what was said at the first one stands; if nothing was, no reply."""
+    permit(by, "matter.rest", matter.place_id, matter.path)
+    require(matter.asked == 2 and _is_due(matter, now), rules.NOT_DUE)
+    move(matter, MACHINE, "close" if matter.state == "solved" else "lapse", by=by, at=now)
+    matter.due_at = None
+    db.session.flush()
+    disclosing.closed(matter, now)
+
+
+def _is_due(matter: Matter, now: datetime) -> bool:
+    return matter.due_at is not None and matter.due_at <= now

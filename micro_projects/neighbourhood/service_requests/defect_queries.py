@@ -1,0 +1,72 @@
+"""Defects of finished work: a project's, and a firm's record of mending them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select
+
+from micro_projects.db.query_cache import another, built_once
+from micro_projects.execution.project.models import Contractor
+from micro_projects.extensions import db
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.rules import HOLDING
+
+
+def open_defects(project_id: int) -> list[int]:
+    """Ids of a project's defects that keep its retention."""
+    return [matter.id for matter in open_defect_rows(project_id)]
+
+
+def open_defect_rows(project_id: int) -> Sequence[Matter]:
+    """Defects of a project that keep its retention."""
+    return [matter for matter, _passed in defects_passed_on(project_id)]
+
+
+def defects_passed_on(project_id: int) -> list[tuple[Matter, datetime | None]]:
+    """The same, each with when it was last passed to the firm: one statement.
+
+    A danger that the firm reported itself cannot be passed to it: that report stands for it.
+    """
+    return [(row[0], row[1]) for row in db.session.execute(*_select_defects_passed_on(project_id))]
+
+
+@built_once
+def _select_defects_passed_on(project_id: int) -> Select[Matter, datetime]:
+    its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), another(Matter, "own")
+    passed = select(func.max(MatterTurn.at)).where(*its)
+    known = select(func.min(own.reported_at)).join(Contractor, Contractor.person_id == own.reporter_id)
+    known = known.where(Contractor.id == Matter.firm_id, Matter.topic == "danger")
+    known = known.where(or_(own.id == Matter.id, own.joined_id == Matter.id))
+    query = select(Matter, func.coalesce(passed.scalar_subquery(), known.scalar_subquery())).where(
+        Matter.about_id == project_id, Matter.kind == "defect", Matter.state.in_(HOLDING)
+    )
+    return query.order_by(Matter.id)
+
+
+def firm_defects(firm_id: int) -> tuple[int, int, int]:
+    """Of a firm's defects: reported; answered in time and not contradicted; left late by the firm itself."""
+    row = db.session.execute(*_select_firm_defects(firm_id)).one()
+    return int(row[0]), int(row[1] or 0), int(row[2] or 0)
+
+
+@built_once
+def _select_firm_defects(firm_id: int) -> Select[int, int, int]:
+    late = _late("contractor")
+    mended = and_(
+        Matter.answered_at.is_not(None), Matter.state.in_(("answered", "solved", "closed", "silent"))
+    )
+    return select(func.count(), _sum(and_(mended, ~late)), _sum(late)).where(
+        Matter.firm_id == firm_id, Matter.kind == "defect", Matter.joined_id.is_(None)
+    )
+
+
+def _late(office: str) -> ColumnElement[bool]:
+    return exists().where(
+        MatterTurn.matter_id == Matter.id, MatterTurn.act == "overdue", MatterTurn.office == office
+    )
+
+
+def _sum(condition: ColumnElement[bool]) -> ColumnElement[int]:
+    return func.sum(case((condition, 1), else_=0))

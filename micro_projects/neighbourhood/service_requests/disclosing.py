@@ -1,0 +1,125 @@
+"""What becomes of matters, in the public log: codes, offices and dates. What people wrote stays on its page."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from micro_projects.compat.keywords import renamed
+from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.kernel.refusal import N_
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import MACHINE, OFFICES
+from micro_projects.web.i18n.messages import Sentence, say
+
+OPENED = {
+    "concern": N_("居民对项目%(about)s反映了一个问题，编号%(matter)s，须在%(due)s前答复。"),
+    "defect": N_("居民反映项目%(about)s在质保期内有问题，编号%(matter)s，须在%(due)s前答复。"),
+    "unsolved": N_("居民评价说项目%(about)s没有解决问题，重新办理，编号%(matter)s，须在%(due)s前答复。"),
+    "trouble": N_("居民反映了一件身边的事，编号%(matter)s，已经分派，须在%(due)s前答复。"),
+    "signal": N_("几位居民在同一片反映同一类事，合成%(matter)s一起处置，须在%(due)s前答复。"),
+}
+ANSWERED = N_("居民反映的%(matter)s已经答复；解决没有解决，由反映人说。")
+REOPENED = N_("反映人说%(matter)s没有解决，重新办理，须在%(due)s前再次答复。")
+CLOSED = {
+    "closed": N_("反映人说%(matter)s解决了，办理结束。"),
+    "silent": N_("%(matter)s已经答复，问过反映人两次，没有回复；办理结束。"),
+    "failed": N_("%(matter)s重新办理两次，反映人说还是没有解决；办理结束。"),
+    "joined": N_("%(matter)s和%(other)s是同一件事，并在一起办理。"),
+    "built": N_("%(matter)s要花钱，提成的提案%(proposal)s由居民选上，已经立项。"),
+}
+BUILT_BY_COUNCIL = N_("%(matter)s要花钱，提成的提案%(proposal)s由居民议事会表决选上，已经立项。")
+BUILT_BY_OFFICE = N_("%(matter)s要花钱，提成的提案%(proposal)s由街道代议事会决定入选，已经立项。")
+ORDERED = N_("%(matter)s等不到投票，街道已经按应急立项，编号%(proposal)s。")
+COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它提成提案。")
+COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它提成提案。")
+PROPOSED = N_("%(matter)s提成了提案，由居民商议和投票决定办不办。")
+PROPOSED_TO_COUNCIL = N_("%(matter)s提成了提案，经过商议，由居民议事会表决办不办。")
+RESUMED = N_("%(matter)s没有办成项目，继续按反映办理，须在%(due)s前答复。")
+OVERDUE = {
+    "grid": N_("网格员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+    "contractor": N_("承接单位应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+    "worker": N_("社区工作者应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+    "affairs": N_("居务监督委员会应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+    "officer": N_("街道专员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+    "district": N_("区专员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),
+}
+assert set(OVERDUE) == set(OFFICES)
+assert set(CLOSED) == MACHINE.finals
+
+
+def opened(matter: Matter, now: datetime) -> None:
+    """Reported and dispatched."""
+    about = {"about": matter.about_code} if matter.about_id else {}
+    words = say(OPENED[matter.kind], **about, matter=matter.code, due=matter.due_at)
+    project = {"project": matter.about_code} if matter.about_id else {}
+    _disclose("matter.opened", matter, words, now, **project, until=_until(matter))
+
+
+def answered(matter: Matter, now: datetime) -> None:
+    """Answered; by which office."""
+    _disclose("matter.answered", matter, say(ANSWERED, matter=matter.code), now)
+
+
+def reopened(matter: Matter, now: datetime) -> None:
+    """The reporter said no."""
+    words = say(REOPENED, matter=matter.code, due=matter.due_at)
+    _disclose("matter.reopened", matter, words, now, until=_until(matter), reopened=matter.reopened)
+
+
+def closed(matter: Matter, now: datetime, other: str = "") -> None:
+    """How it ended; `other` is the matter it was joined to."""
+    more = {"other": other} if other else {}
+    words = say(CLOSED[matter.state], matter=matter.code, **more)
+    _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=other or None)
+
+
+def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
+    """Who has it cannot pay for it: anybody may make a proposal of it, `throughout` or while proposals are taken."""
+    words = say(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
+    _disclose("matter.costly", matter, words, now, until=_until(matter))
+
+
+def proposed(matter: Matter, now: datetime, *, by_council: bool = False) -> None:
+    """Somebody did. A draft is nobody else's: its code comes with the proposal."""
+    words = say(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
+    _disclose("matter.proposed", matter, words, now)
+
+
+def resumed(matter: Matter, now: datetime) -> None:
+    """No project came of it."""
+    words = say(RESUMED, matter=matter.code, due=matter.due_at)
+    _disclose("matter.resumed", matter, words, now, until=_until(matter))
+
+
+def built(
+    matter: Matter,
+    proposal: str,
+    now: datetime,
+    *,
+    urgent: bool = False,
+    by_council: bool = False,
+    by_office: bool = False,
+) -> None:
+    """It is a project now."""
+    chosen = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
+    words = say(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
+    _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
+
+
+@renamed(held="office")
+def overdue(matter: Matter, office: str, until: datetime, now: datetime) -> None:
+    """Not answered in time: by whom, and who has it now."""
+    facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}
+    words = say(OVERDUE[office], matter=matter.code, due=until)
+    _disclose("matter.overdue", matter, words, now, **facts, held_by=office)
+
+
+def _until(matter: Matter) -> str:
+    assert matter.due_at is not None, "a matter that is dispatched has its limit"
+    return matter.due_at.isoformat()
+
+
+def _disclose(kind: str, matter: Matter, words: Sentence, now: datetime, **facts: Any) -> None:
+    known = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office}
+    disclose_about(matter, kind, words, at=now, facts={**known, **facts})

@@ -1,0 +1,57 @@
+"""Who reported or objected without an account and is on no roll: their name and contact go some years after."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from sqlalchemy import Select, exists, func, select
+
+from micro_projects.community.journal.waiting import NOW, Moment, any_of
+from micro_projects.community.people.jobs import AT_ONCE
+from micro_projects.community.people.models import Account, PersonSecret, RoleHolding, RollEntry
+from micro_projects.community.people.own_data.actions import forget_person
+from micro_projects.community.people.own_data.rules import KEPT
+from micro_projects.db.query_cache import another
+from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.jobs import Due, Job, require_due
+from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.queries import OPEN
+
+
+def select_forgotten(ended: Moment) -> Select[int]:
+    """People known by a code alone whose matter, or what it was joined to, had ended by then; objectors likewise."""
+    own = another(Matter, "own")
+    needed = exists().where(
+        own.reporter_id == PersonSecret.person_id,
+        Matter.id == func.coalesce(own.joined_id, own.id),
+        OPEN | (Matter.state_since > ended),
+    )
+    objects = exists().where(
+        Objection.person_id == PersonSecret.person_id,
+        Objection.state.in_(OPEN_STATES) | (Objection.state_since > ended),
+    )
+    known = [
+        exists().where(one.person_id == PersonSecret.person_id) for one in (Account, RollEntry, RoleHolding)
+    ]
+    strangers = select(PersonSecret.person_id).where(PersonSecret.kind.in_((FOLLOW_CODE, "objector")))
+    return strangers.where(~needed, ~objects, *(~one for one in known))
+
+
+def forgotten(now: datetime) -> Iterator[Due]:
+    """The next of them."""
+    for person_id in db.session.scalars(select_forgotten(now - KEPT).limit(AT_ONCE)).all():
+        yield Due(str(person_id), now)
+
+
+def forget(due: Due, now: datetime) -> None:
+    """One of them."""
+    this = PersonSecret.person_id == int(due.key)
+    require_due(db.session.scalar(select_forgotten(now - KEPT).where(this)))
+    forget_person(CLOCK_ACTOR, int(due.key), now)
+
+
+JOB = Job("matter.forget", forgotten, forget, among=any_of(select_forgotten(NOW - KEPT)))

@@ -1,0 +1,130 @@
+"""Forms of matters: shape only. Whoever reports fills in three things at most."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from flask_babel import lazy_gettext as _l
+from wtforms import BooleanField, HiddenField, RadioField, SelectField, StringField, TextAreaField
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.files.forms import AltField, PhotoField
+from micro_projects.neighbourhood.service_requests import rules
+from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.web.forms import Form, ValidationError, at_most, chosen, required
+
+
+def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
+    """A list in which nothing is chosen beforehand: for a step that cannot be taken back."""
+    return [SelectChoice("", _l("请选择")), *(SelectChoice(value, name) for value, name in named)]
+
+
+class Report(Form):
+    """A report. Who is signed in needs no name; a worker may fill it in for somebody at the counter."""
+
+    topic = RadioField(
+        _l("是哪一类事"),
+        [chosen()],
+        description=_l("马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
+        choices=[SelectChoice(key, _l(word)) for key, word in rules.TOPICS.items()],
+    )
+    text = TextAreaField(
+        _l("哪里不对"),
+        [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
+        description=_l("在哪里、什么样。这段话会公开，请不要写姓名、电话和门牌号。"),
+    )
+    photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
+    resident = HiddenField()
+    """Whom a worker helps, by their entry on the roll, when they come from the counter."""
+    helping = BooleanField(_l("我在替到窗口来的居民填（代办）"))
+    name = StringField(_l("怎么称呼"), [at_most(60)])
+    contact = StringField(_l("电话或者别的联系方式"), [at_most(100)])
+
+    def __init__(self, *args: Any, signed_in: bool, worker: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not worker:
+            del self.helping, self.resident
+        if signed_in and not worker:
+            del self.name, self.contact
+
+    def validate_helping(self, field: BooleanField) -> None:
+        """What a named resident said is not the worker's own report."""
+        if (self.name.data or self.contact.data) and not (field.data or self.resident.data):
+            raise ValidationError(_l("填了居民的称呼或电话，请勾上这一项；是您自己反映的，请清空这两栏。"))
+
+    def stranger(self, signed_in: bool) -> Stranger | None:
+        """Who reports it, when that is not whoever is signed in."""
+        if signed_in and not ("helping" in self and self.helping.data):
+            return None
+        return Stranger(self.name.data or "", self.contact.data or "")
+
+
+class Follow(Form):
+    """The code that came with a report."""
+
+    code = StringField(
+        _l("查询码"),
+        [required(_l("请输入反映时拿到的查询码。")), at_most(40)],
+        description=_l("一共 12 个字，写在反映以后的页面上；大小写、空格都不要紧。"),
+    )
+
+
+class Answer(Form):
+    """What was done."""
+
+    text = TextAreaField(
+        _l("答复"),
+        [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
+        id="answer-text",
+        description=_l("做了什么、什么时候做好；没有做的，写明为什么。会公开。"),
+    )
+    photo = PhotoField(_l("办好后的照片"))
+    alt = AltField(of="photo")
+
+
+class Reason(Form):
+    """Why a matter goes to somebody else, or is not solved."""
+
+    text = TextAreaField(
+        _l("理由"), [required(_l("请写一两句话。")), at_most(rules.LONGEST)], description=_l("会公开。")
+    )
+
+
+class Reply(Form):
+    """Whether it is solved; between the two questions only that it is not, after all."""
+
+    solved = RadioField(
+        _l("解决了吗？"),
+        [chosen()],
+        choices=[SelectChoice("yes", _l("解决了")), SelectChoice("no", _l("还没有解决"))],
+    )
+    text = TextAreaField(
+        _l("还有哪里没解决"),
+        [at_most(rules.LONGEST)],
+        id="reply-text",
+        description=_l("没有解决的，请写一两句。会公开，请不要写姓名、电话和门牌号。"),
+    )
+
+    def __init__(self, *args: Any, asked: int, open_: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self._yes: bool = self.solved.data == "yes"
+        if asked > 1:
+            self.solved.label.text = _l("现在还好吗？")
+        elif not open_:
+            del self.solved
+
+    @property
+    def yes(self) -> bool:
+        """What they said, also on an older page that still asked."""
+        return self._yes
+
+
+class Join(Form):
+    """Another matter about the same thing."""
+
+    other = SelectField(_l("和哪一件是同一件事"), [chosen()], choices=[])
+
+    def __init__(self, *args: Any, others: Sequence[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.other.choices = choices((code, f"{code} {words[:40]}") for code, words in others)

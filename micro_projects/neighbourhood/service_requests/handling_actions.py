@@ -1,0 +1,152 @@
+"""What the office that holds a matter does: answers, sends it on with a reason, joins two that are one."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import update
+
+from micro_projects.community.files import queries as files
+from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal.actions import move
+from micro_projects.community.people import queries as people
+from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.execution.project import award_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import found, require
+from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
+from micro_projects.neighbourhood.service_requests.actions import fit
+from micro_projects.neighbourhood.service_requests.dispatching import (
+    apart,
+    assign,
+    handles,
+    note,
+    require_somebody_left,
+)
+from micro_projects.neighbourhood.service_requests.joining_queries import is_joinable, is_like
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.rules import MACHINE
+from micro_projects.neighbourhood.troubles import signals
+from micro_projects.web.access import permit
+
+
+def answer(
+    by: Actor, matter: Matter, text: str, now: datetime, *, photo: Prepared | None = None, alt: str = ""
+) -> None:
+    """What was done, with a photo; then the reporter is asked whether it is solved."""
+    permit(by, "matter.answer", matter.place_id, matter.path)
+    require(handles(by, matter), rules.NOT_YOURS)
+    MACHINE.target(matter.state, "answer")
+    text = fit(text)
+    file = keep(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
+    if matter.office != "contractor":  # whoever answers has read it; a firm does not decide what is shown
+        _show(matter, now)
+    note(matter, "answer", by, now, text, file_id=file.id if file else None)
+    move(matter, MACHINE, "answer", by=by, at=now, office=matter.office)
+    matter.answered_at = matter.answered_at or now
+    matter.asked, matter.due_at = 1, now + rules.ASK_AGAIN
+    db.session.flush()
+    notifications.to(queries.asked(matter), notifications.ANSWERED, matter, now)
+    disclosing.answered(matter, now)
+
+
+def send_back(by: Actor, matter: Matter, text: str, now: datetime) -> None:
+    """Not theirs: it goes one level up with the reason, once for each matter."""
+    permit(by, "matter.return", matter.place_id, matter.path)
+    _require_open(by, matter)
+    require(not matter.returned and rules.ABOVE[matter.office] != matter.office, rules.RETURNED)
+    note(matter, "return", by, now, fit(text))
+    matter.returned = True
+    _hand(by, matter, "matter.return", rules.ABOVE[matter.office], now)
+
+
+def pass_on(by: Actor, matter: Matter, text: str, now: datetime) -> None:
+    """The firm has to mend it after all, or now that nobody can be hurt any more."""
+    permit(by, "matter.pass_on", matter.place_id, matter.path)
+    _require_open(by, matter)
+    require(matter.firm_id is not None and matter.office != "contractor", rules.NO_FIRM)
+    require(not firm_reported(matter), rules.FIRM_REPORTED)
+    note(matter, "pass_on", by, now, fit(text))
+    _hand(by, matter, "matter.pass_on", "contractor", now)
+
+
+def firm_reported(matter: Matter) -> bool:
+    """Whether who speaks for the firm is among its reporters: then the firm cannot hold it."""
+    return matter.firm_id is not None and award_queries.firm_person(matter.firm_id) in queries.reporters(
+        matter
+    )
+
+
+def _require_open(by: Actor, matter: Matter) -> None:
+    require(handles(by, matter), rules.NOT_YOURS)
+    MACHINE.target(matter.state, "answer")
+
+
+def _hand(by: Actor, matter: Matter, act: str, office: str, now: datetime) -> None:
+    was = matter.office
+    assign(matter, office, now)
+    journal.write(by, act, matter.ref, now, was=was, office=matter.office)
+
+
+def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
+    """Two about the same thing go on as one; everybody who reported it is told, and may say whether it is solved."""
+    permit(by, "matter.join", matter.place_id, matter.path)
+    _require_open(by, matter)
+    require(is_like(matter, other), rules.NOT_SAME)
+    require(is_joinable(matter, other), rules.JOINED_LATER)
+    told = queries.reporters(matter)
+    names = queries.holders(matter.path, None, now).names
+    require_somebody_left(other, apart(matter, names, told), now)
+    note(matter, "join", by, now, other.code)
+    # those joined before move along, so that nobody has to follow a chain
+    db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=other.id))
+    matter.joined_id = other.id
+    move(matter, MACHINE, "join", by=by, at=now, other=other.code)
+    matter.due_at = None
+    db.session.flush()
+    notifications.to(told, notifications.JOINED, matter, now)
+    disclosing.closed(matter, now, other.code)
+    signals.watch(other, now)
+
+
+def show(by: Actor, matter: Matter, now: datetime) -> None:
+    """Somebody of the community looked at what came without an account: it may be read by everybody."""
+    permit(by, "matter.show", matter.place_id, matter.path)
+    require(may_show(by, matter), rules.NOT_YOURS)
+    require(_show(matter, now), rules.SEEN)
+    journal.write(by, "matter.show", matter.ref, now)
+
+
+def may_show(by: Actor | None, matter: Matter) -> bool:
+    """The office that holds it, the moderator; of what is not about money or honesty also the worker."""
+    if by is None or by.person_id is None:
+        return False
+    offices = {
+        "moderator",
+        *({matter.office} - {"contractor"}),
+        *({"worker"} if matter.topic != "honesty" else ()),
+    }
+    return by.holds(frozenset(offices), matter.path) and by.id not in apart(matter, {by.id: by.name})
+
+
+def _show(matter: Matter, now: datetime) -> int:
+    unseen = [turn for turn in queries.course(matter) if turn.shown_at is None]
+    hidden = conduct.hidden("matter", [turn.id for turn in unseen]) if unseen else {}
+    pictures = files.by_ids(turn.file_id for turn in unseen if turn.id not in hidden)
+    for turn in unseen:
+        turn.shown_at = now
+    for picture in pictures.values():
+        picture.public = True
+    db.session.flush()
+    return len(unseen)
+
+
+def reveal(by: Actor, matter: Matter, now: datetime) -> tuple[str, str]:
+    """How to reach somebody who left their name and number for that: (name, contact). Journalled."""
+    permit(by, "matter.reveal", matter.place_id, matter.path)
+    require(matter.office != "contractor" and handles(by, matter), rules.NOT_YOURS)
+    contact = found(people.secret(matter.reporter_id, "contact"), rules.NO_CONTACT)
+    journal.write(by, "matter.reveal", matter.ref, now)
+    return people.secret(matter.reporter_id, "name") or "", contact

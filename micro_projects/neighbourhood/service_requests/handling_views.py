@@ -1,0 +1,105 @@
+"""What the office that holds a matter does on its page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any
+
+from flask import make_response, render_template, url_for
+
+from micro_projects.neighbourhood.blueprint import bp
+from micro_projects.neighbourhood.service_requests import handling_actions as actions
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.forms import Answer, Join, Reason
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.pages import matter_page
+from micro_projects.web.access import allow
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.optimistic_lock import require_unchanged
+from micro_projects.web.preview import publish
+from micro_projects.web.transactions import act, me, now, pressed
+
+
+@bp.post("/matters/<code>/answer")
+@allow("matter.answer")
+def answer(code: str) -> Any:
+    """What was done."""
+    form = Answer()
+
+    def do(matter: Matter, at: datetime) -> None:
+        actions.answer(me(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or "")
+
+    return step(code, "answer", form, do)
+
+
+@bp.post("/matters/<code>/return")
+@allow("matter.return")
+def send_back(code: str) -> Any:
+    """Not ours, with the reason."""
+    form = Reason(prefix="back-")
+    return step(
+        code, "send_back", form, lambda matter, at: actions.send_back(me(), matter, form.text.data, at)
+    )
+
+
+@bp.post("/matters/<code>/pass-on")
+@allow("matter.pass_on")
+def pass_on(code: str) -> Any:
+    """The firm has to mend it."""
+    form = Reason(prefix="on-")
+    return step(code, "pass_on", form, lambda matter, at: actions.pass_on(me(), matter, form.text.data, at))
+
+
+@bp.post("/matters/<code>/join")
+@allow("matter.join")
+def join(code: str) -> Any:
+    """It is the same as another."""
+    form = Join(others=queries.others_open(queries.matter(code)))
+    return step(
+        code, "join", form, lambda matter, at: actions.join(me(), matter, queries.matter(form.other.data), at)
+    )
+
+
+def step(
+    code: str, name: str, form: Any, do: Callable[[Matter, datetime], None], *, public: bool = True
+) -> Any:
+    """One step of a matter: the form checked, what would be `public` shown, refusals beside what was typed."""
+
+    def as_shown(at: datetime) -> None:
+        matter = queries.matter(code)
+        require_unchanged(queries.last_said(queries.course(matter)))
+        do(matter, at)
+
+    return handle_form(
+        form,
+        as_shown,
+        lambda refused: _page(code, **{name: form}, extra=lines(refused)),
+        url_for("neighbourhood.matter", code=code),
+        within=publish if public else pressed,
+    )
+
+
+def _page(code: str, **sent: Any) -> Any:
+    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))
+
+
+@bp.post("/matters/<code>/show")
+@allow("matter.show")
+def show(code: str) -> Any:
+    """What came without an account may be read by everybody."""
+    return step(code, "show", None, lambda matter, at: actions.show(me(), matter, at), public=False)
+
+
+@bp.post("/matters/<code>/contact")
+@allow("matter.reveal")
+def reveal(code: str) -> Any:
+    """How to reach the reporter: the look is journalled."""
+    return handle_form(
+        None,
+        lambda at: actions.reveal(me(), queries.matter(code), at),
+        lambda refused: _page(code, contact=None, extra=lines(refused)),
+        lambda contact: make_response(_page(code, contact=contact)),
+        within=act,
+    )

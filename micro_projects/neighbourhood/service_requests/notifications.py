@@ -1,0 +1,49 @@
+"""What is written to people about matters: never what was said, never who reported it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from micro_projects.community.letters import actions as inbox
+from micro_projects.kernel.refusal import N_
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.web.i18n.messages import say
+
+TO_ANSWER = N_("居民反映了“%(title)s”的问题，由您办理，请在%(due)s前答复。")
+TO_KNOW = N_("居民反映了“%(title)s”的问题，已经分拨办理，%(due)s前答复；请您一起留意。")
+TO_HELP = N_("居民反映了“%(title)s”的问题，请您协办，在%(due)s前写明做了什么。")
+UNSOLVED = N_("居民评价说“%(title)s”没有解决问题，已经重新办理；有了答复会请您看看解决没有。")
+ANSWERED = N_("您反映的“%(title)s”的问题有了答复。解决了吗？请说一声。")
+ASK_AGAIN = N_("您反映的“%(title)s”的问题答复四周了。现在还好吗？请在%(due)s前说一声。")
+JOINED = N_("您反映的“%(title)s”的问题，别人也反映过，并在一起办理；有了答复会告诉您。")
+COSTLY = N_("您反映的“%(title)s”的问题要花钱，负责的单位办不了。%(due)s前，您可以把它提成提案，由大家来定。")
+COSTLY_WHILE = N_(
+    "您反映的“%(title)s”的问题要花钱，负责的单位办不了。"
+    "%(due)s前，只要在征集提案期间，您就可以把它提成提案；到期没有人提，继续按反映办理。"
+)
+PROPOSED = N_("您反映的“%(title)s”的问题，有人提成了提案。请去附议，让它进入商议和投票。")
+PROPOSED_TO_COUNCIL = N_("您反映的“%(title)s”的问题，有人提成了提案。请去附议，让它进入商议和表决。")
+BUILT = N_("您反映的“%(title)s”的问题，提案由居民选上了，已经立项。")
+BUILT_BY_OFFICE = N_("您反映的“%(title)s”的问题，提案由街道代议事会决定入选，已经立项。")
+BUILT_BY_COUNCIL = N_("您反映的“%(title)s”的问题，提案由居民议事会表决选上了，已经立项。")
+ORDERED = N_("您反映的“%(title)s”的问题等不到投票，街道已经按应急立项。")
+RESUMED = N_("您反映的“%(title)s”的问题没有办成项目，继续按反映办理，%(due)s前答复。")
+ON = N_("您反映的“%(title)s”的问题没有按时答复，已经转给上一级，%(due)s前答复。")
+STILL = N_("您反映的“%(title)s”的问题没有按时答复，逾期已经公开；仍由区专员办理，%(due)s前答复。")
+
+
+MANY = N_("%(number)d件居民反映没有按时答复，现在由您办理，期限见“待办”。")
+
+
+def many(person: int, number: int, now: datetime) -> None:
+    """One message about all that came to somebody at once."""
+    inbox.send([person], say(MANY, number=number), "/desk", now, at_once=True)
+
+
+def to(people: Iterable[int | None], msgid: str, matter: Matter, now: datetime) -> None:
+    """One message about a matter; its limit is told where the words have a place for it."""
+    facts: dict[str, object] = {"due": matter.due_at} if "%(due)" in msgid else {}
+    if matter.topic == "honesty" and msgid not in (TO_ANSWER, TO_KNOW, TO_HELP):
+        facts["private"] = True
+    inbox.send(people, say(msgid, title=matter.about_title, **facts), f"/matters/{matter.code}", now)

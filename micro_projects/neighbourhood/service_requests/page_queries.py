@@ -1,0 +1,195 @@
+"""What the pages of matters show: a few statements each, whatever the number of rows."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import select_paying
+from micro_projects.db.query_cache import another, built_once, fixed
+from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.execution.funds.models import LedgerAccount
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.queries import OPEN, stands, unseen
+from micro_projects.neighbourhood.service_requests.rules import HOLDING
+
+SHOWN = {
+    "open": Matter.state.in_((*HOLDING, "costly", "proposed")),
+    "solved": Matter.state.in_(("solved", "closed")),
+}
+"""Parts of a list; anything else shows all."""
+
+PROJECTS = 100
+"""How many are offered to choose from; older ones have their own pages."""
+
+
+class Figures(NamedTuple):
+    """How many, of one kind; what was joined to another counts once, what is hidden not at all."""
+
+    kind: str
+    reported: int
+    in_time: int
+    solved: int
+    reopened: int
+    silent: int
+    failed: int
+    open: int
+    unseen: int
+    """With words that nobody has looked at yet, so that not everybody reads them."""
+
+
+def reportable(place_id: int, limit: int = PROJECTS) -> Sequence[Project]:
+    """A community's newest projects, to choose the one something is wrong with: one statement."""
+    return db.session.scalars(*_reportable(place_id, limit)).all()
+
+
+@built_once
+def _reportable(place_id: int, limit: int) -> Select[Project]:
+    query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
+    return query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
+
+
+def figures(place_id: int) -> list[Figures]:
+    """A community's matters by kind: one statement."""
+
+    return [
+        Figures(row[0], *(int(value or 0) for value in row[1:]))
+        for row in db.session.execute(*_select_figures(place_id))
+    ]
+
+
+@built_once
+def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, int, int]:
+    def n(condition: ColumnElement[bool]) -> ColumnElement[int]:
+        return func.sum(case((condition, 1), else_=0))
+
+    return (
+        select(
+            Matter.kind,
+            func.count(),
+            n(and_(Matter.answered_at.is_not(None), Matter.overdue_at.is_(None))),
+            n(SHOWN["solved"]),
+            n(Matter.reopened > 0),
+            n(Matter.state == "silent"),
+            n(Matter.state == "failed"),
+            n(SHOWN["open"]),
+            n(unseen()),
+        )
+        .join(SubjectRow, SubjectRow.id == Matter.id)
+        .where(SubjectRow.place_id == place_id, Matter.joined_id.is_(None), stands())
+        .group_by(Matter.kind)
+        .order_by(Matter.kind)
+    )
+
+
+def total(of: Sequence[Figures]) -> Figures:
+    """All kinds together."""
+    return (
+        Figures("", *(sum(column) for column in zip(*(row[1:] for row in of), strict=True))) if of else NONE
+    )
+
+
+NONE = Figures("", 0, 0, 0, 0, 0, 0, 0, 0)
+
+
+class Line(NamedTuple):
+    """One matter of a list, with its first words where everybody may read them."""
+
+    matter: Matter
+    words: str
+
+
+def of_place(place_id: int, part: str, before: int, limit: int) -> Sequence[Line]:
+    """A community's matters, newest first."""
+    return _lines(SubjectRow.place_id == place_id, part, before, limit)
+
+
+def troubles(place_id: int, limit: int) -> Sequence[Line]:
+    """What a community's residents reported last and is not done."""
+    return _lines(and_(SubjectRow.place_id == place_id, Matter.about_id.is_(None)), "open", 0, limit)
+
+
+def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[Line]:
+    """The matters about one project, newest first."""
+    return _lines(Matter.about_id == about_id, part, before, limit)
+
+
+def of_reporter(person_id: int, before: int, limit: int) -> Sequence[Line]:
+    """What somebody reported, newest first; their own words are always there."""
+    return _lines(Matter.reporter_id == person_id, "", before, limit, own=True)
+
+
+def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter]:
+    """Open matters that a worker may know to be a resident's, answered ones first: one statement.
+
+    Those entered for them at the counter, and their project's when it was judged not solved. What they sent
+    themselves no worker is told of; money and honesty only who wrote it down.
+    """
+    return db.session.scalars(*_at_counter(person_id, place_id, worker_id)).all()
+
+
+def confided_to(turn_id: int) -> set[int | None] | None:
+    """Of words on money and honesty: the one worker who may know whose they are (call ``confided_to``)."""
+    query = select(MatterTurn.helper_id).join(Matter, Matter.id == MatterTurn.matter_id)
+    return set(db.session.scalars(query.where(MatterTurn.id == turn_id, Matter.topic == "honesty"))) or None
+
+
+def knows_reporter(worker_id: int, matter: Matter) -> bool:
+    """Whether a worker may know who reported an open matter."""
+    return matter in at_counter(matter.reporter_id, matter.place_id, worker_id)
+
+
+@built_once
+def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]:
+    own = another(Matter, "own")
+    authored = select(Project.id).where(Project.id == own.about_id, Project.author_id == person_id).exists()
+    theirs = select(func.coalesce(own.joined_id, own.id)).where(
+        own.reporter_id == person_id,
+        or_(own.helper_id.is_not(None), and_(own.kind == "unsolved", authored)),
+        or_(own.topic != "honesty", own.helper_id == worker_id),
+    )
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    query = query.where(Matter.id.in_(theirs), SubjectRow.place_id == place_id, OPEN)
+    return query.order_by(Matter.state != "answered", Matter.id.desc())
+
+
+def _lines(
+    where: ColumnElement[bool], part: str, before: int, limit: int, own: bool = False
+) -> Sequence[Line]:
+    first = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
+    query = (
+        select(Matter, MatterTurn)
+        .join(SubjectRow, SubjectRow.id == Matter.id)
+        .join(MatterTurn, first)
+        .where(where, *((SHOWN[part],) if part in SHOWN else ()), *((Matter.id < before,) if before else ()))
+        .order_by(Matter.id.desc())
+        .limit(limit)
+    )
+    rows = [(row[0], row[1]) for row in db.session.execute(query)]
+    hidden = conduct.hidden("matter", [turn.id for _, turn in rows]) if rows else {}
+    return [
+        Line(matter, turn.text if own or (turn.shown_at and turn.id not in hidden) else "")
+        for matter, turn in rows
+    ]
+
+
+def around(trouble: Matter, year: int) -> tuple[int, bool]:
+    """How many neighbours have the same, and whether the cycle that pays in a year is open, with reserve left."""
+    paying = select_paying(trouble.place_id, year).with_only_columns(Cycle.id).correlate(None)
+    reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)
+    is_open = reserves.where(
+        Cycle.id == paying.scalar_subquery(),
+        Cycle.state == "open",
+        LedgerAccount.kind == "urgent_reserve",
+        LedgerAccount.balance > fixed(0),
+    ).exists()
+    row = db.session.execute(
+        select(func.count(Matter.id), is_open).where(Matter.joined_id == trouble.id)
+    ).one()
+    return row[0], row[1]

@@ -1,0 +1,250 @@
+"""What a matter's page shows to whoever looks: everybody, its reporter, the office that holds it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from flask import request, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.files import queries as files
+from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import READERS
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.roll.helped import helped
+from micro_projects.community.places import queries as places
+from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.deliberation.conduct.queries import Standing
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Described
+from micro_projects.neighbourhood.service_requests import forms, page_queries, queries, rules, visiting
+from micro_projects.neighbourhood.service_requests.dispatching import handles
+from micro_projects.neighbourhood.service_requests.handling_actions import firm_reported, may_show
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.troubles import handling, life, positions, signals
+from micro_projects.neighbourhood.troubles import rules as trouble_rules
+from micro_projects.web.access import may
+from micro_projects.web.formatting import ZONE, last_minute, named
+from micro_projects.web.optimistic_lock import shows
+from micro_projects.web.transactions import me_or_none
+
+SAYS = ("report", "confirm", "deny")
+"""Turns of the reporter."""
+
+
+class Turn(NamedTuple):
+    """One turn as somebody may read it."""
+
+    row: MatterTurn
+    who: str
+    words: str
+    """Empty when they are not for whoever looks."""
+    photo: File | None
+    standing: Standing | None
+
+
+class Looks(NamedTuple):
+    """What whoever looks is to a matter."""
+
+    reporter: Actor | None
+    """For whom they speak: themselves, whose code they typed, or who came to their counter."""
+    helper: Actor | None
+    """Who is signed in and speaks for somebody else."""
+    handles: bool
+    shows: bool
+
+    @property
+    def reads_all(self) -> bool:
+        """Whether they read what is not shown to everybody yet; a reporter reads only their own."""
+        return self.handles or self.shows
+
+
+def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
+    """Who speaks as a reporter of a matter in this browser, and who helps them."""
+    me, followed = me_or_none(), visiting.followed()
+    if me is None and followed is None:
+        return None, None
+    if me is not None and (resident := request.values.get("resident")):
+        return _at_counter(matter, me, resident)
+    reporters = queries.reporters(matter)
+    if me is not None and me.person_id in reporters:
+        return me, None
+    return (followed, me) if followed is not None and followed.person_id in reporters else (None, None)
+
+
+def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None, Actor | None]:
+    """The same when a worker brings along somebody of the roll, by the code of their entry."""
+    who = helped(resident) if may(me, "matter.help", matter.place_id, matter.home) else None
+    if who is None or matter not in page_queries.at_counter(who.entry.person_id, matter.place_id, me.id):
+        return None, None
+    return (me, None) if who.entry.person_id == me.id else (Actor(who.entry.person_id, ""), me)
+
+
+def looks(matter: Matter, unseen: bool) -> Looks:
+    """What whoever looks is to a matter: nothing to somebody unknown, without a statement."""
+    me = me_or_none()
+    return Looks(
+        *speaker(matter),
+        handles=matter.state == "dispatched" and handles(me, matter),
+        shows=unseen and may_show(me, matter),
+    )
+
+
+def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
+    """The whole page; `sent` holds a form that was refused, by name, and `extra` lines."""
+    rows = queries.course(matter)
+    unseen = any(turn.shown_at is None for turn in rows)
+    look = looks(matter, unseen)
+    course = _course(matter, rows, look)
+    others = queries.others_open(matter, queries.MOST_ALIKE) if look.handles else ()
+    year = now.astimezone(ZONE).year
+    neighbours, in_cycle = page_queries.around(matter, year) if matter.about_id is None else (0, False)
+    offers = handling.offers(matter, me_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
+    if look.handles:
+        offers |= {"answer": forms.Answer(formdata=None), "join": forms.Join(formdata=None, others=others)}
+        if not matter.returned and rules.ABOVE[matter.office] != matter.office:
+            offers["send_back"] = forms.Reason(formdata=None, prefix="back-")
+        if matter.firm_id is not None and matter.office != "contractor" and not firm_reported(matter):
+            offers["pass_on"] = forms.Reason(formdata=None, prefix="on-")
+    asked = look.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
+    me = me_or_none()
+    answered = me is not None and me.person_id in queries.answerers(rows)
+    own_answer = asked and answered
+    if asked and not own_answer:
+        offers["reply"] = reply_form(matter, formdata=None)
+    shows(queries.last_said(rows))
+    told = next((name for name in sent if name in offers), "")
+    gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
+    return {
+        "matter": matter,
+        "about": _about(matter),
+        "neighbours": neighbours,
+        "positions": positions.of(matter) if look.handles or "part" in offers else None,
+        "life": life.line(matter),
+        "in_charge": signals.in_charge(matter, now) if matter.kind == "signal" else (),
+        "steps": list(trouble_rules.STEPS.values()),
+        "step_at": trouble_rules.step_at(matter.state),
+        "sentence": sentence(matter, mine=look.reporter is not None),
+        "course": course,
+        "look": look,
+        "own_answer": own_answer,
+        "answered": answered,
+        "resident": helped(request.values.get("resident")) if look.helper else None,
+        "joined": queries.by_id(matter.joined_id).code if matter.joined_id else "",
+        "others": others,
+        "others_cut": len(others) >= queries.MOST_ALIKE,
+        "unseen": unseen,
+        "code": visiting.code_of(look.reporter.id) if _by_code(look) and look.reporter else "",
+        "offers": offers | {name: form for name, form in sent.items() if name in offers},
+        "told": told,
+        "extra": () if gone else sent.get("extra", ()),
+        "contact": sent.get("contact"),
+        "rules": rules,
+        "says": SAYS,
+        "now": now,
+    }
+
+
+def _about(matter: Matter) -> Described:
+    """The project, or the community."""
+    if matter.about_id is None:
+        place = places.by_id(matter.place_id)
+        return Described(named(place), url_for("neighbourhood.of_place", place=place.code))
+    known: dict[int, Described] = calls("describe", matter.about_kind, [matter.about_id])
+    return known[matter.about_id]
+
+
+def reply_form(matter: Matter, **kwargs: Any) -> forms.Reply:
+    """What its reporter may say now."""
+    return forms.Reply(asked=matter.asked, open_=matter.state == "answered", **kwargs)
+
+
+def _by_code(look: Looks) -> bool:
+    me = me_or_none()
+    return look.reporter is not None and (me is None or me.person_id != look.reporter.person_id)
+
+
+def sentence(matter: Matter, *, mine: bool) -> str:
+    """Where it stands, with whom, until when; `mine`: as whoever reported it reads it."""
+    office, due = _(rules.OFFICES[matter.office]), last_minute(matter.due_at)
+    words = _(WORDS[matter.state]) if matter.state in WORDS else ""
+    if matter.state == "dispatched" and matter.overdue_at is not None:
+        words = _("前面没有按时答复。现在由%(office)s办理，%(due)s前答复。", office=office, due=due)
+    elif matter.state == "dispatched":
+        words = _("由%(office)s办理，%(due)s前答复。", office=office, due=due)
+    elif matter.state == "answered":
+        asked = _("%(office)s已经答复。解决了没有，请您说一声。", office=office)
+        words = asked if mine else _("%(office)s已经答复。解决了没有，等反映人说。", office=office)
+    return str(words)
+
+
+WORDS = {
+    "reported": rules.STATES["reported"],
+    "costly": N_(
+        "这件事要花钱，负责的单位办不了。征集提案期间，名册上的居民都可以把它提成提案，由大家来定。"
+    ),
+    "proposed": N_("这件事已经成为提案，办到哪一步，看下面的来龙去脉。"),
+    "built": N_("已经立项；办得怎么样，看下面的来龙去脉。"),
+    "solved": N_("反映人说解决了。答复满四周再问一次，还好才算办完。"),
+    "closed": N_("反映人说解决了，这件事办完了。"),
+    "silent": N_("已经答复，问过反映人两次，没有回复：不算解决，也不算没解决。"),
+    "failed": N_("重新办理过两次，反映人说还是没有解决。可以把它提成一个新项目。"),
+    "joined": N_("和另一件事是同一件，并在一起办理。"),
+}
+
+
+def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
+    said = [turn.id for turn in rows if turn.act in SAYS and turn.text]
+    standing = conduct.standing_of({"matter": said}) if said else {}
+    pictures = files.by_ids(turn.file_id for turn in rows)
+    officials = people.names(
+        [t.by_id for t in rows if t.by_id and t.act not in SAYS and t.office != "contractor"]
+    )
+    found = []
+    for turn in rows:
+        how = standing.get(("matter", turn.id))
+        own = look.reporter is not None and look.reporter.person_id == turn.by_id
+        readable = (turn.shown_at is not None or look.reads_all or own) and not (how and how.hidden)
+        found.append(
+            Turn(
+                turn,
+                _who(turn, officials),
+                turn.text if readable else "",
+                _photo(pictures.get(turn.file_id or 0), me_or_none()) if readable else None,
+                how,
+            )
+        )
+    return found
+
+
+def _photo(photo: File | None, by: Actor | None) -> File | None:
+    """A photo that whoever looks can open: one that nobody looked at yet only within the community's offices."""
+    return photo if photo and (photo.public or (by and by.holds(READERS, photo.path))) else None
+
+
+def _who(turn: MatterTurn, officials: dict[int, str]) -> str:
+    if turn.by_id is None or turn.act == "invite":
+        return str(_(rules.OFFICES[turn.office])) if turn.act in ("overdue", "invite") else ""
+    if turn.act in SAYS:
+        return str(_("反映人"))
+    if turn.act == "propose" and not turn.text:  # a draft, often the reporter's; an urgent order has its code
+        return ""
+    return f"{_(rules.OFFICES[turn.office])} {officials.get(turn.by_id, '')}".strip()
+
+
+def list_page(lines: Any, part: str, here: str, **more: Any) -> dict[str, Any]:
+    """What every list of matters shows."""
+    return {
+        "page": lines,
+        "part": part,
+        "here": here,
+        "rules": rules,
+        "next_url": f"{here}?{'show=' + part + '&' if part else ''}after={lines.next_key}"
+        if lines.next_key
+        else "",
+        "follow_url": url_for("neighbourhood.follow"),
+        **more,
+    }

@@ -1,0 +1,359 @@
+"""Reading matters for acts, other packages and the clock."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, true
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.files.models import File
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import Account
+from micro_projects.community.places.models import Place
+from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.deliberation.conduct import queries as conduct
+from micro_projects.deliberation.conduct.rules import Said
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.models import Contractor
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor, Holding
+from micro_projects.kernel.refusal import found
+from micro_projects.neighbourhood.service_requests.defect_queries import (
+    defects_passed_on as defects_passed_on,
+)
+from micro_projects.neighbourhood.service_requests.defect_queries import firm_defects as firm_defects
+from micro_projects.neighbourhood.service_requests.defect_queries import open_defect_rows as open_defect_rows
+from micro_projects.neighbourhood.service_requests.defect_queries import open_defects as open_defects
+from micro_projects.neighbourhood.service_requests.joining_queries import joinable
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.rules import MACHINE, NO_MATTER, OFFICES
+
+OPEN = Matter.state.not_in(MACHINE.finals)
+MOST_ALIKE = 500
+"""How many a matter's page offers to join it to."""
+
+
+def matter(code: str) -> Matter:
+    """The matter of that code; refused (404) when there is none."""
+    return found(db.session.scalar(*_select_matter(code)), NO_MATTER)
+
+
+@built_once
+def _select_matter(code: str) -> Select[Matter]:
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    return query.where(SubjectRow.kind == "matter", SubjectRow.code == code)
+
+
+def by_id(matter_id: int) -> Matter:
+    """A matter, for the clock."""
+    return db.session.get_one(Matter, matter_id)
+
+
+def of_turn(turn_id: int) -> Matter:
+    """The matter that a turn belongs to."""
+    query = select(Matter).join(MatterTurn, MatterTurn.matter_id == Matter.id)
+    return db.session.scalars(query.where(MatterTurn.id == turn_id)).one()
+
+
+def next_code(place: Place) -> str:
+    """The code of the next matter of a community itself: ``FT-LH-M7``."""
+    query = select(SubjectRow.code).join(Matter, Matter.id == SubjectRow.id)
+    query = query.where(SubjectRow.place_id == place.id, Matter.about_id.is_(None))
+    last = db.session.scalar(query.order_by(SubjectRow.id.desc()).limit(1)) or "-M0"
+    return f"{place.code}-M{int(last.rpartition('-M')[2]) + 1}"
+
+
+def next_number(about_id: int) -> int:
+    """The number of a subject's next matter."""
+    return 1 + (db.session.scalar(select(func.count()).where(Matter.about_id == about_id)) or 0)
+
+
+def turns(matter_id: int) -> Sequence[MatterTurn]:
+    """A matter's course, oldest first."""
+    return db.session.scalars(*_select_turns(matter_id)).all()
+
+
+@built_once
+def _select_turns(matter_id: int) -> Select[MatterTurn]:
+    query = select(MatterTurn).where(MatterTurn.matter_id == matter_id)
+    return query.order_by(MatterTurn.id)
+
+
+def course(matter: Matter) -> Sequence[MatterTurn]:
+    """What its page shows, oldest first: of a signal also the reports that raised it."""
+    if matter.kind != "signal":
+        return turns(matter.id)
+    raised = select(Matter.id).where(Matter.signal_id == matter.id)
+    reports = MatterTurn.matter_id.in_(raised) & (MatterTurn.act == "report")
+    query = select(MatterTurn).where((MatterTurn.matter_id == matter.id) | reports)
+    return db.session.scalars(query.order_by(MatterTurn.id)).all()
+
+
+def complained(matter: Matter) -> str:
+    """All that reporters wrote against somebody in it, and in what was joined to it."""
+    query = select(MatterTurn.text).join(Matter, Matter.id == MatterTurn.matter_id)
+    query = query.where(or_(Matter.id == matter.id, Matter.joined_id == matter.id))
+    return "\n".join(db.session.scalars(query.where(MatterTurn.act.in_(("report", "deny")))))
+
+
+def last_said(course: Sequence[MatterTurn]) -> int:
+    """The newest turn in which a reporter wrote or showed something: what a page of the matter is about."""
+    said = (one.id for one in course if one.act in ("report", "deny") and (one.text or one.file_id))
+    return max(said, default=0)
+
+
+def reporters(matter: Matter) -> set[int]:
+    """Who reported it, and who reported what was joined to it or raised it as a signal."""
+    joined = select(Matter.reporter_id).where(
+        or_(Matter.joined_id == matter.id, Matter.signal_id == matter.id)
+    )
+    return {matter.reporter_id, *db.session.scalars(joined)}
+
+
+def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
+    """The same for several, by matter: one statement."""
+    found = {matter.id: {matter.reporter_id} for matter in matters}
+    for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(found))):
+        for one in (joined_id, signal_id):
+            if one in found:
+                found[one].add(person)
+    return found
+
+
+@built_once
+def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, int]:
+    query = select(Matter.joined_id, Matter.signal_id, Matter.reporter_id)
+    return query.where(or_(Matter.joined_id.in_(ids), Matter.signal_id.in_(ids)))
+
+
+def reported_by(person_id: int) -> Select[int]:
+    """Ids of the matters that somebody is a reporter of: their own, or what those were joined to."""
+    own = another(Matter, "own")
+    return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
+
+
+def asked(matter: Matter) -> set[int]:
+    """Who is asked whether it is solved: its reporters, but nobody who answered it."""
+    return reporters(matter) - answerers(turns(matter.id))
+
+
+def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
+    """Who answered in a course: none of them enters a reporter's reply."""
+    return {turn.by_id for turn in turns_ if turn.act == "answer"}
+
+
+def has_account(person_id: int) -> bool:
+    """Whether somebody can sign in: their real name was checked."""
+    return db.session.get(Account, person_id) is not None
+
+
+class Holders(NamedTuple):
+    """Who could handle a matter, by office, and what each is called in public."""
+
+    by_office: Mapping[str, frozenset[int]]
+    names: Mapping[int, str]
+
+
+def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = False) -> Holders:
+    """Who holds which office over a place, and who speaks for the firm; `in_grid`: the place is a grid."""
+    rows = people.holders(path, now, ("worker", "affairs", "officer", "district"))
+    by_office: dict[str, set[int]] = {}
+    for h in rows:
+        of_grid = in_grid and h.path == path and h.role == "worker"
+        by_office.setdefault("grid" if of_grid else h.role, set()).add(h.person_id)
+    if firm_id is not None:
+        by_office["contractor"] = {projects.firm_person(firm_id)}
+    found = {office: frozenset(people_) for office, people_ in by_office.items()}
+    return Holders(found, {h.person_id: h.name for h in rows})
+
+
+def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, str]]:
+    """The matters that one may be joined to, newest first: code and first words."""
+    query = joinable(matter).order_by(Matter.id.desc()).limit(limit)
+    return [(row[0].code, row[1]) for row in db.session.execute(query)]
+
+
+# -- what other packages ask ----------------------------------------------------------------------------------
+
+
+def has_open(about_id: int, kind: str) -> bool:
+    """Whether a matter of a kind about a subject is open."""
+    query = select(Matter.id).where(Matter.about_id == about_id, Matter.kind == kind, OPEN)
+    return db.session.scalar(query.limit(1)) is not None
+
+
+def said(ids: Sequence[int]) -> dict[int, Said]:
+    """What reporters wrote, for `conduct`."""
+    query = (
+        select(MatterTurn, SubjectRow)
+        .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
+        .where(MatterTurn.id.in_(ids), MatterTurn.act.in_(("report", "confirm", "deny")))
+    )
+    return {
+        turn.id: Said(turn.by_id or 0, turn.text, f"/matters/{row.code}", row.place_id, row.path)
+        for turn, row in db.session.execute(query)
+    }
+
+
+def photo_of(turn_id: int) -> File | None:
+    """The photo of one report (call ``photo_of``)."""
+    query = select(File).join(MatterTurn, MatterTurn.file_id == File.id)
+    return db.session.scalar(query.where(MatterTurn.id == turn_id))
+
+
+def photo_only_for() -> ColumnElement[int]:
+    """The photo of a hidden report is its reporter's alone (call ``file_only_for``)."""
+    beside = (MatterTurn.matter_id == File.subject_id, MatterTurn.file_id == File.id)
+    return conduct.author_if_hidden("matter", MatterTurn.id, *beside)
+
+
+# -- the clock ---------------------------------------------------------------------------------------------
+
+
+def late(now: datetime) -> Sequence[Matter]:
+    """Matters that were not answered in time."""
+    return _due("dispatched", now)
+
+
+TOGETHER = ("line_id", "grid_id", "office", "topic", "due_at")
+"""What late matters of one community have in common that are passed on together."""
+
+
+def alike(matter: Matter) -> tuple[Any, ...]:
+    """The same for all that are passed on together.
+
+    What is about a project, its money or honesty stands alone: who may handle it is found for each.
+    """
+    if matter.kind != "trouble":
+        return (matter.id,)
+    return (0, matter.place_id, *(getattr(matter, name) for name in TOGETHER))
+
+
+def late_like(matter: Matter, now: datetime, most: int) -> Sequence[Matter]:
+    """It and others that the same office let lie of the same duty in the same place until the same moment."""
+    if matter.kind != "trouble":
+        return [matter]
+    same = [getattr(Matter, name) == getattr(matter, name) for name in TOGETHER]
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    query = query.where(Matter.state == "dispatched", Matter.kind == "trouble", *same)
+    query = query.where(SubjectRow.place_id == matter.place_id, Matter.id >= matter.id)
+    return db.session.scalars(query.order_by(Matter.id).limit(most)).all()
+
+
+def to_ask(now: datetime) -> Sequence[Matter]:
+    """Answered four weeks ago: is it still solved?"""
+    return [m for m in _due("answered", now, "solved") if m.asked < 2]
+
+
+def to_rest(now: datetime) -> Sequence[Matter]:
+    """Asked twice, and the time to reply is over."""
+    return [m for m in _due("answered", now, "solved") if m.asked >= 2]
+
+
+def to_expire(now: datetime) -> Sequence[Matter]:
+    """Too dear for who has them, and nobody made a proposal of them."""
+    return _due("costly", now)
+
+
+def proposed(proposal_id: int) -> Sequence[Matter]:
+    """Matters that wait for what becomes of a proposal."""
+    return db.session.scalars(*_proposed(proposal_id)).all()
+
+
+@built_once
+def _proposed(proposal_id: int) -> Select[Matter]:
+    return (
+        select(Matter)
+        .where(Matter.proposal_id == proposal_id, Matter.state == "proposed")
+        .order_by(Matter.id)
+    )
+
+
+def _due(state: str, now: datetime, *more: str) -> Sequence[Matter]:
+    query = select(Matter).where(Matter.state.in_((state, *more)), Matter.due_at <= now)
+    return db.session.scalars(query.order_by(Matter.due_at, Matter.id)).all()
+
+
+# -- the desk ----------------------------------------------------------------------------------------------
+
+
+def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
+    """What waits for somebody's answer, or their part of it: `offices` are (role, path); for a firm, what its person
+    has to mend."""
+    held = tuple(Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor")
+    return db.session.scalars(*_to_answer(Actor(actor_id, "", held), limit)).all() if held else []
+
+
+@built_once
+def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
+    theirs = [one for h in actor.holdings if h.role != "contractor" for one in _of_office(h.role, h.path)]
+    if "contractor" in actor.roles:
+        theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    query = query.where(Matter.state == "dispatched", Matter.id.not_in(reported_by(actor.id)), or_(*theirs))
+    return query.order_by(Matter.due_at, Matter.id).limit(limit)
+
+
+def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
+    """What an office over a place holds, or was asked to help with; a worker in a grid holds that grid's."""
+    below = starts_with(SubjectRow.path, path)
+    if role == "worker":
+        in_grid = and_(Matter.grid_id.is_not(None), SubjectRow.path == path)
+        yield and_(in_grid, or_(Matter.office == "grid", asked_to_help("grid")))
+        below = and_(below, ~in_grid)
+    yield and_(below, or_(Matter.office == role, asked_to_help(role)))
+
+
+def asked_to_help(office: str) -> ColumnElement[bool]:
+    """That an office was invited to a matter and has not done its part."""
+    asked, done = aliased(MatterTurn), aliased(MatterTurn)
+    part = exists().where(
+        done.matter_id == Matter.id, done.act == "part", done.office == office, done.id > asked.id
+    )
+    return exists().where(asked.matter_id == Matter.id, asked.act == "invite", asked.office == office, ~part)
+
+
+def _firms(person_id: int) -> Select[int]:
+    return select(Contractor.id).where(Contractor.person_id == person_id)
+
+
+def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
+    """Answered matters whose reporter has not said yet whether they are solved."""
+    query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
+    return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
+
+
+def unseen() -> ColumnElement[bool]:
+    """That a matter has words from somebody without an account that nobody looked at, or hid."""
+    turns = select(MatterTurn.matter_id).where(
+        MatterTurn.shown_at.is_(None), MatterTurn.id.not_in(conduct.hidden_ids("matter"))
+    )
+    return Matter.id.in_(turns)  # asked once, for however many matters
+
+
+def stands() -> ColumnElement[bool]:
+    """That a matter's report is not hidden, or that a neighbour has the same trouble."""
+    hidden = select(MatterTurn.matter_id).where(
+        MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
+    )
+    neighbour = another(Matter, "neighbour")
+    joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.id.not_in(hidden))
+    return Matter.id.not_in(hidden) | joined.correlate(Matter).exists()
+
+
+def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
+    """Matters with words from somebody without an account that nobody looked at: `offices` are (role, path)."""
+    held = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
+    return db.session.scalars(*_to_look(Actor(0, "", held), limit)).all() if held else []
+
+
+@built_once
+def _to_look(actor: Actor, limit: int) -> Select[Matter]:
+    seen_by = {"worker": Matter.topic != "honesty", "moderator": true()}
+    theirs = [and_(seen_by[h.role], starts_with(SubjectRow.path, h.path)) for h in actor.holdings]
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*theirs))
+    return query.order_by(Matter.id).limit(limit)

@@ -1,0 +1,89 @@
+"""Whoever reported a matter comes back: by their code or their account, and says whether it is solved."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+
+from micro_projects.kernel.refusal import Refused, found
+from micro_projects.neighbourhood.blueprint import bp
+from micro_projects.neighbourhood.service_requests import (
+    page_queries,
+    queries,
+    reply_actions,
+    rules,
+    visiting,
+)
+from micro_projects.neighbourhood.service_requests.forms import Follow
+from micro_projects.neighbourhood.service_requests.pages import matter_page, reply_form, speaker
+from micro_projects.web.access import allow
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.logout_marker import leave_for
+from micro_projects.web.optimistic_lock import require_unchanged
+from micro_projects.web.transactions import act, me_or_none, now
+
+
+@bp.get("/matters/follow")
+@allow("matter.follow")
+def follow() -> Any:
+    """Where the code is typed."""
+    return render_template("neighbourhood/follow.html", form=Follow(formdata=None))
+
+
+@bp.post("/matters/follow")
+@allow("matter.follow")
+def follow_post() -> Any:
+    """A right code leads to its matter."""
+    form = Follow()
+    if not form.validate():
+        return render_template("neighbourhood/follow.html", form=form), 422
+    try:
+        person = visiting.typed(form.code.data, request.remote_addr or "")
+    except Refused as refused:
+        form.code.errors = lines(refused)
+        return render_template("neighbourhood/follow.html", form=form), refused.refusal.status
+    visiting.follow(person)
+    line = page_queries.of_reporter(person, 0, 1)[0]
+    return redirect(url_for("neighbourhood.matter", code=line.matter.code), 303)
+
+
+@bp.post("/matters/leave")
+@allow("matter.follow")
+def leave() -> Any:
+    """On a borrowed phone: forget the code, and of a visitor everything."""
+    if me_or_none() is None:
+        return leave_for(url_for("neighbourhood.follow"))
+    visiting.leave()
+    return redirect(url_for("neighbourhood.follow"), 303)
+
+
+@bp.post("/matters/<code>/reply")
+@allow("matter.reply")
+def reply(code: str) -> Any:
+    """Solved, or not, with what is still wrong."""
+    form = reply_form(queries.matter(code))
+
+    def do(at: datetime) -> None:
+        matter = queries.matter(code)
+        by, helper = speaker(matter)
+        by = found(by, rules.NOT_REPORTER)
+        require_unchanged(queries.last_said(queries.course(matter)))
+        if form.yes:
+            reply_actions.confirm(by, matter, at, helper=helper)
+        else:
+            reply_actions.deny(by, matter, form.text.data or "", at, helper=helper)
+
+    return handle_form(
+        form,
+        do,
+        lambda refused: _page(code, reply=form, extra=lines(refused)),
+        url_for("neighbourhood.matter", code=code, resident=request.form.get("resident") or None),
+        within=act,
+    )
+
+
+def _page(code: str, **sent: Any) -> Any:
+    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))

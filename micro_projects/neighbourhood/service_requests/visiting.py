@@ -1,0 +1,71 @@
+"""People without an account: how often something may come from one address, and whose code this browser typed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from flask import session
+
+from micro_projects.community.people import actions, queries
+from micro_projects.community.people.rules import WINDOW, wait
+from micro_projects.kernel import base32
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import Refusal, Refused, require
+from micro_projects.neighbourhood.service_requests import rules
+from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE
+from micro_projects.web.transactions import counting, now
+
+_FOLLOWED = "followed"
+
+
+def count_report(address: str) -> None:
+    """One more report without an account, counted before its photo is looked at; refused when there were too many."""
+    _count({f"report|{address}": rules.PER_ADDRESS, "report": rules.FROM_ALL}, rules.TOO_MANY)
+
+
+def count_photo(address: str) -> None:
+    """The same for a photo that comes with a press on the map, before its report does."""
+    _count({f"photo|{address}": rules.PER_ADDRESS, "photo": rules.FROM_ALL}, rules.TOO_MANY)
+
+
+def typed(code: str, address: str) -> int:
+    """The person whose code it is; a right one is let through however many wrong ones came before."""
+    plain = base32.plain(code)
+    require(base32.is_whole(plain, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
+    person = queries.person_with(FOLLOW_CODE, plain)
+    if person is None:
+        _count({f"follow|{address}": rules.CODE_TRIES, "follow": rules.ALL_CODE_TRIES}, rules.CODE_WAIT)
+        raise Refused(rules.UNKNOWN_CODE)
+    return person
+
+
+def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
+    keys = {queries.vault().index("matter", key): most for key, most in limits.items()}
+    with counting() as at:
+        minutes = max(wait(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items())
+        require(minutes == 0, refusal, minutes=minutes)
+        actions.note_tries(keys, at)
+
+
+def follow(person_id: int) -> None:
+    """This browser speaks for whoever has the code, for a while."""
+    session[_FOLLOWED] = [person_id, now().isoformat()]
+
+
+def followed() -> Actor | None:
+    """For whom it speaks; nobody when no code was typed, or too long ago."""
+    person_id, since = session.get(_FOLLOWED) or (None, "")
+    if person_id is None or now() - datetime.fromisoformat(since) > rules.FOLLOWED:
+        return None
+    return Actor(person_id, "")
+
+
+def leave() -> None:
+    """Speak for them no more."""
+    session.pop(_FOLLOWED, None)
+
+
+def code_of(person_id: int) -> str:
+    """Their code as they write it down."""
+    return base32.grouped(queries.secret(person_id, FOLLOW_CODE) or "", rules.CODE_GROUP)

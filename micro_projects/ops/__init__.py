@@ -1,0 +1,1 @@
+"""Operations: startup checks, migrations, backups and integrity checks."""

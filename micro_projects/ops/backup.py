@@ -1,0 +1,268 @@
+"""Back-up and restore: a consistent copy while everything runs; keys are kept apart, by design.
+
+SQLite: its online back-up. PostgreSQL: `pg_dump` in custom format. Stored files are copied after the
+database, so every file the copy names is there.
+"""
+
+from __future__ import annotations
+
+import filecmp
+import shutil
+import sqlite3
+from contextlib import closing, suppress
+from datetime import datetime
+from functools import partial
+from hashlib import sha256
+from pathlib import Path
+from urllib.parse import quote
+
+import click
+from flask import Flask
+from sqlalchemy import create_engine, func, select
+from sqlalchemy.engine import Engine
+from sqlalchemy.exc import DatabaseError
+from sqlalchemy.orm import Session
+
+from micro_projects.community.files import copying, queries, storage
+from micro_projects.community.files.models import File
+from micro_projects.community.files.stores import Folder, Store
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.disclosure.checks import log_findings
+from micro_projects.disclosure.log.models import Log
+from micro_projects.disclosure.periods.uptime_models import Heartbeat
+from micro_projects.disclosure.redactions import keeping as redaction_keeping
+from micro_projects.disclosure.signing import succession as log_succession
+from micro_projects.extensions import db
+from micro_projects.kernel.hooks import calls
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.ops import migrations, pg_dump, startup
+from micro_projects.web.transactions import CLOCK_LEAPT, act, leapt
+
+NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
+NO_BACKUP = Refusal("no_backup", N_("这个文件夹里没有备份。"), N_("请指定 backup 命令写出的文件夹。"), 422)
+NOTHING_THERE = Refusal(
+    "nothing_to_back_up",
+    N_("这个数据库是空的，没有备份。"),
+    N_("请核对 MICRO_PROJECTS_HOME 和 MICRO_PROJECTS_DATABASE_URL：要和正在运行的程序用的一样。"),
+)
+NOT_WHOLE = Refusal("not_whole", N_("备份不完整，没有恢复：%(what)s"), N_("请换一份备份。"))
+
+OTHER_KIND = Refusal(
+    "other_kind",
+    N_("这份备份来自另一种数据库（SQLite 或 PostgreSQL），不能恢复到这里。"),
+    N_("请把 MICRO_PROJECTS_DATABASE_URL 改成备份时用的那一种，再恢复。"),
+    422,
+)
+UNREADABLE = Refusal(
+    "backup_unreadable",
+    N_("备份文件读不出来，没有恢复：%(what)s"),
+    N_("请换一份备份，或先复制到本机磁盘再恢复。"),
+    422,
+)
+
+SQLITE = "database.sqlite3"
+POSTGRES = "database.dump"
+KINDS = (SQLITE, POSTGRES)
+
+
+def back_up(app: Flask, folder: Path) -> None:
+    """Copy database and stored files into `folder`; the database's copy has its name only once all is there.
+
+    One that fails gives its room back: the running database may lie on the same disk.
+    """
+    engine, new = db.engine, not folder.exists()
+    require(not migrations.is_empty(engine), NOTHING_THERE)
+    if engine.dialect.name == "sqlite":
+        startup.check_database()  # what a move left behind is not the district any more
+    folder.mkdir(parents=True, exist_ok=True)
+    kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
+    unfinished = kept.with_name(f"{kept.name}.part")
+    unfinished.unlink(missing_ok=True)
+    try:
+        if engine.dialect.name == "sqlite":
+            with closing(_open(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
+                source.backup(target)
+                target.execute("PRAGMA journal_mode=DELETE")  # one file, to be read wherever it is kept
+        else:
+            pg_dump.dump(engine, unfinished)
+        _copy_files(storage.store(), Folder(folder / "files"), engine)
+    except BaseException:
+        unfinished.unlink(missing_ok=True)
+        if new:
+            shutil.rmtree(folder, ignore_errors=True)
+        raise
+    unfinished.replace(kept)
+
+
+def restore(app: Flask, folder: Path) -> Log | None:
+    """Bring a back-up into an empty database and check its log; refused when the target holds anything.
+
+    What was withheld since the back-up is withheld again before anything is served, and who could do something
+    twice is told. When the signer remembers more than the back-up holds, a new log begins, and is returned. Unless the
+    files came too, the database stays empty.
+    """
+    engine = db.engine
+    kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
+    require(kept.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP)
+    require(migrations.is_empty(engine), NOT_EMPTY)
+    require(leapt(app) is None, CLOCK_LEAPT)  # what follows the copy are acts
+    if engine.dialect.name == "sqlite":
+        _restore_sqlite(engine, kept)
+    else:
+        _restore_postgres(engine, kept)
+    older = startup.upgrade()
+    since = _made_at()
+    begun = _go_on(app)
+    redaction_keeping.carry_out(app.extensions["settings"].common)
+    if older:
+        startup.derive()
+    if since is not None:
+        with act() as now:
+            calls.emit("restored", "place", since, now)
+    return begun
+
+
+def _made_at() -> datetime | None:
+    """The last that the database knows of: what happened later is not in it."""
+    last = [db.session.scalar(select(func.max(at))) for at in (JournalEntry.at, Heartbeat.seen_at)]
+    db.session.rollback()
+    return max(filter(None, last), default=None)
+
+
+def say_restored(app: Flask, begun: Log | None) -> None:
+    """Say that it is done, which log began, and what serving it would send."""
+    click.echo("restored")
+    if begun:
+        click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
+    if channels := ", ".join(sorted(app.extensions["settings"].channels)):
+        click.echo(
+            f"once it is served, residents get real messages ({channels}). Only a trial? docs/restoring.md"
+        )
+
+
+def say_lost() -> bool:
+    """Say how many files the database names that are not stored; whether the storage never held any."""
+    if lost := queries.lost():
+        click.echo(
+            f"{len(lost)} of the files that the database names are missing; doctor names them", err=True
+        )
+    store = storage.store()  # a folder keeps the shelves of files that are gone
+    return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
+
+
+def say_newer(folder: Path) -> None:
+    """Say how many stored files the back-up in `folder` knows nothing of, before the clock removes them."""
+    if newer := queries.unnamed() - set(Folder(folder / "files").tokens()):
+        click.echo(
+            f"{len(newer)} stored files are not in this back-up, and the clock will remove them. Before you serve: "
+            "is there a newer back-up, or is MICRO_PROJECTS_STORAGE_URL that of a running district? "
+            "Else keep a copy: micro-projects files copy",
+            err=True,
+        )
+
+
+def say_damaged(store: Store) -> None:
+    """Name the files there that are not what was uploaded, while an older back-up may still have them whole."""
+    for token, part, whole in queries.named():
+        with suppress(FileNotFoundError):  # lost, or uploaded since it was copied
+            if sha256(store.read(token, part)).digest() != whole:
+                click.echo(
+                    f"the file {token}/{part} is damaged; an older back-up may have it whole", err=True
+                )
+
+
+def _copy_files(source: Store, target: Store, engine: Engine) -> None:
+    """What they hold, not who may write them: from a read-only medium they would come back read-only."""
+    if not (isinstance(source, Folder) and isinstance(target, Folder)):
+        copying.copy(source, target, partial(_whole, engine))
+        return
+    waiting = [Path()]
+    while waiting:
+        path = waiting.pop()
+        one, to = source.root / path, target.root / path
+        with suppress(FileNotFoundError):  # an upload whose act was refused meanwhile
+            if one.is_dir():
+                to.mkdir(parents=True, exist_ok=True)
+                waiting += [path / below.name for below in one.iterdir()]
+            elif to.exists() and filecmp.cmp(one, to, shallow=False):
+                continue
+            elif not to.exists() or _mends(engine, to.parent.name, one.read_bytes(), to.read_bytes()):
+                shutil.copyfile(one, to)
+            else:
+                click.echo(f"{one} may be damaged: it differs from {to}, which is kept", err=True)
+
+
+def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
+    """The same choice where one side is a bucket."""
+    if new == old or _mends(engine, token, new, old):
+        return new
+    click.echo(
+        f"{token}/{name} may be damaged: it differs from the one that is there, which is kept", err=True
+    )
+    return old
+
+
+def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
+    """A stored file never changes. Its row's hash says which copy is whole; without one, only a cut one is known."""
+    with engine.connect() as connection:
+        whole = connection.scalar(select(File.sha256).where(File.token == token))
+    return whole != sha256(old).digest() and (whole == sha256(new).digest() or new.startswith(old))
+
+
+def _restore_files(kept: Path, engine: Engine) -> None:
+    _copy_files(Folder(kept.with_name("files")), storage.store(), engine)
+
+
+def _go_on(app: Flask) -> Log | None:
+    """A log that holds less than was signed of it is never signed again: a new one says what is lost."""
+    settings = app.extensions["settings"]
+    if not settings.signer:
+        return None  # whoever holds the keys runs `log succeed --restored`
+    return log_succession.after_restore(settings.keys, settings.base_url)
+
+
+def _open(engine: Engine) -> sqlite3.Connection:
+    return sqlite3.connect(str(engine.url.database))
+
+
+def _restore_sqlite(engine: Engine, kept: Path) -> None:
+    """Read where it lies, though nothing may be written there."""
+    aside = Path(
+        f"{kept}-wal"
+    )  # of a database that was copied by hand; the library then wants to write beside it
+    alone = not aside.exists() or not aside.stat().st_size
+    uri = f"file:{quote(str(kept.resolve()))}?mode=ro{'&immutable=1' if alone else ''}"
+    copy = create_engine("sqlite://", creator=lambda: sqlite3.connect(uri, uri=True))
+    try:
+        _check_log(copy)
+        _restore_files(kept, copy)
+    except DatabaseError as broken:
+        raise Refused(UNREADABLE, what=str(broken.orig)) from broken
+    finally:
+        copy.dispose()
+    with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open(engine)) as target:
+        source.backup(target)
+
+
+def _restore_postgres(engine: Engine, kept: Path) -> None:
+    """A dump can only be read once it is restored; one that is not whole is taken out again."""
+    try:
+        pg_dump.restore(engine, kept)
+    except Refused as failed:
+        if failed.refusal is not pg_dump.FAILED:
+            raise
+        raise Refused(NOT_WHOLE, what=failed.facts["what"]) from failed
+    with engine.begin() as connection:
+        connection.exec_driver_sql("ANALYZE")  # a dump holds nothing of what the server plans by
+    try:
+        _check_log(engine)
+        _restore_files(kept, engine)
+    except BaseException:
+        migrations.clear(engine)
+        raise
+
+
+def _check_log(engine: Engine) -> None:
+    with Session(engine) as session:
+        for finding in log_findings(session):
+            raise Refused(NOT_WHOLE, what=finding.what)

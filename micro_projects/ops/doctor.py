@@ -1,0 +1,108 @@
+"""doctor: settings, schema, disk, clock, and every invariant checked on the data itself.
+
+Each package brings its own checks (``checks.CHECKS``): functions without arguments that yield findings. They
+read only; nothing is mended here, mending is a public act.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from pathlib import Path
+
+from flask import Flask
+
+from micro_projects import registry
+from micro_projects.community.files import checks as file_checks
+from micro_projects.db import sqlite
+from micro_projects.extensions import db, read_one_moment
+from micro_projects.kernel.check_result import Finding
+from micro_projects.ops import migrations, schema
+from micro_projects.settings import Settings, misspelt
+from micro_projects.web.errors import is_unavailable
+from micro_projects.web.transactions import leapt
+
+LEAST_FREE = 512 * 1024 * 1024
+MOST_DRIFT = 60
+
+
+def examine(app: Flask, *, files: bool = False) -> list[Finding]:
+    """Everything that is wrong; nothing, when all is well. With `files`, every stored file is read as well."""
+    findings = list(_place(app))
+    if any(f.check == "schema" for f in findings):
+        return findings
+    checks = [check for module in registry.modules("checks") for check in module.CHECKS]
+    if files:
+        checks.append(file_checks.whole)
+    for check in checks:
+        try:
+            read_one_moment()
+            findings += check()
+        except Exception as error:
+            if is_unavailable(error):
+                raise
+            said = " ".join(f"{type(error).__name__} {error}".split())
+            findings.append(Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {said}"))
+        db.session.rollback()
+    return findings
+
+
+def _place(app: Flask) -> Iterator[Finding]:
+    settings = app.extensions["settings"]
+    yield from (Finding("settings", said) for said in misspelt(os.environ))
+    for fault in schema.faults(db.engine):
+        yield Finding("database", fault)
+    if settings.production and db.engine.dialect.name == "postgresql":
+        yield from _server()
+    if not schema.is_newest(db.engine):
+        yield Finding("schema", "the database is not at the newest migration; run micro-projects init")
+        return
+    with db.engine.connect() as connection:
+        for difference in migrations.differences(connection):
+            yield Finding("schema", f"the database differs from the models: {difference}")
+        if connection.dialect.name == "sqlite":
+            yield from (Finding("references", fault) for fault in sqlite.dangling(connection))
+    yield from _disks(settings)
+    if (
+        settings.production
+        and abs((app.extensions["clock"].now() - datetime.now(UTC)).total_seconds()) > MOST_DRIFT
+    ):
+        yield Finding("clock", "the program's clock is not the machine's")
+    if (by := leapt(app)) is not None:
+        yield Finding(
+            "clock", f"the machine's clock leapt by {by}; nothing is done: see micro-projects clock"
+        )
+    for key in sorted(settings.keys.glob("**/*")):
+        if not os.access(key, os.R_OK, effective_ids=True):
+            yield Finding("keys", f"this account may not read {key}; was a command run with sudo?")
+        if key.is_file() and key.stat().st_mode & 0o077:
+            yield Finding("keys", f"others may read {Path(key).name}; it should be 0600")
+
+
+def _disks(settings: Settings) -> Iterator[Finding]:
+    """Wherever the program writes; what is not there yet is made in the folder above it."""
+    places = [settings.home, settings.common]
+    if not settings.storage_url.startswith("s3://"):
+        places.append(Path(settings.storage_url).absolute())
+    if db.engine.dialect.name == "sqlite":
+        places.append(Path(str(db.engine.url.database)))
+    disks: dict[int, Path] = {}
+    for place in dict.fromkeys(next(filter(Path.exists, (one, *one.parents))) for one in places):
+        disks.setdefault(place.stat().st_dev, place)
+        if not os.access(place, os.W_OK, effective_ids=True):
+            yield Finding("disk", f"this account may not write to {place}")
+    for place in disks.values():
+        if shutil.disk_usage(place).free < LEAST_FREE:
+            yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at {place}")
+
+
+def _server() -> Iterator[Finding]:
+    from micro_projects.db import postgresql
+
+    with db.engine.connect() as connection:
+        if postgresql.loses_data(connection):
+            yield Finding(
+                "database", "fsync or full_page_writes is off: a power cut may destroy the database"
+            )

@@ -1,0 +1,210 @@
+"""Moving a running district from SQLite to PostgreSQL: all of it, proved equal, or nothing.
+
+New tables, rows and their proof are one transaction over there. Meanwhile pages are read here, and whoever would write
+is told that it will take some minutes; once all is written, the old database takes no act any more (`sqlite.leaving`).
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from typing import Any, NamedTuple
+
+import psycopg
+import sqlalchemy as sa
+from alembic import command
+from sqlalchemy.engine import Connection, Engine
+from sqlalchemy.exc import ArgumentError, DBAPIError
+
+from micro_projects.db import sqlite
+from micro_projects.disclosure.log.models import Log, LogEntry
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.extensions import Base, create_engine
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.tlog import merkle
+from micro_projects.ops import migrations, schema
+
+NOT_FROM_HERE = Refusal(
+    "not_sqlite",
+    N_("只能从 SQLite 的数据库文件搬到 PostgreSQL；现在用的不是。"),
+    N_("PostgreSQL 之间请用 backup 和 restore。"),
+    422,
+)
+NOT_NEWEST = Refusal(
+    "not_newest", N_("现在的数据库还不是最新的结构，没有搬。"), N_("请先运行 micro-projects init，再搬。")
+)
+NEWER_RELEASE = Refusal(
+    "newer_release",
+    N_("现在的数据库是更新的版本用过的，这个版本搬不全，没有搬。"),
+    N_("请装上那个版本再搬。"),
+)
+NOT_THERE = Refusal(
+    "not_there",
+    N_("新的数据库不能用，没有搬：%(what)s"),
+    N_("请按 docs/postgresql.md 建一个空的 PostgreSQL 数据库，再搬。"),
+    422,
+)
+NOT_EMPTY = Refusal("moved_over", N_("新的数据库里已有数据，没有搬。"), N_("请换一个空的数据库再搬。"))
+MOVED_BEFORE = Refusal(
+    "moved_before",
+    N_("这个数据库已经搬到 PostgreSQL，没有再搬。"),
+    N_("请把 MICRO_PROJECTS_DATABASE_URL 改成当时搬去的地址，再重新启动。"),
+)
+NOT_MOVED = Refusal(
+    "not_moved",
+    N_("没有搬成，新数据库里的已经全部撤回：%(what)s"),
+    N_("原来的数据库照常使用。请先按它说的原因处理，再搬一次。"),
+)
+
+AT_ONCE = 1000
+LONG = 256
+"""Bytes from which a value is hashed by itself: spelling out a printed sheet takes ten times as long."""
+
+
+class Proved(NamedTuple):
+    """One thing that is equal on both sides, and what it is there."""
+
+    what: str
+    many: int
+    value: str
+
+
+def move(source: Engine, url: str) -> list[Proved]:
+    """Move the database of `source` into the empty one at `url`; what was proved equal, table by table."""
+    database = source.url.database
+    require(source.dialect.name == "sqlite" and database, NOT_FROM_HERE)
+    require(not sqlite.has_moved(database), MOVED_BEFORE)
+    require(not sqlite.is_closed(database), sqlite.MOVING)
+    require(schema.is_newest(source), NOT_NEWEST)
+    require(not schema.is_later(source), NEWER_RELEASE)
+    with source.connect() as rows:
+        for fault in sqlite.dangling(rows):  # the new database would say so only after everything is copied
+            require(False, NOT_MOVED, what=fault)
+    target = _target(url)
+    try:
+        for fault in schema.faults(target):
+            require(False, NOT_THERE, what=fault)
+        require(migrations.is_empty(target), NOT_EMPTY)
+        with target.connect() as into:
+            into.begin()  # so that Alembic commits nothing
+            command.upgrade(migrations.config(into), "head")
+            with sqlite.leaving(str(database)):
+                with source.connect().execution_options(write=True) as rows:
+                    proved = _copied(rows, into)
+                into.commit()
+            return proved
+    except (DBAPIError, psycopg.Error) as error:
+        raise Refused(NOT_MOVED, what=" ".join(str(getattr(error, "orig", error)).split())) from error
+    finally:
+        target.dispose()
+
+
+def _target(url: str) -> Engine:
+    if url.startswith("postgresql+psycopg://"):
+        with suppress(ArgumentError, ValueError):
+            return create_engine(url, hide_parameters=True)
+    raise Refused(NOT_THERE, what="postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME")
+
+
+def _copied(rows: Connection, into: Connection) -> list[Proved]:
+    """Copy everything while the guards over there sleep: each row was judged when it was written."""
+    tables = [table for _, table in sorted(Base.metadata.tables.items())]
+    keys = into.exec_driver_sql(_KEYS).all()
+    _each(into, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])
+    _each(into, "ALTER TABLE {} DISABLE TRIGGER USER", [(_quoted(into, table),) for table in tables])
+    before = [_copy(rows, into, table) for table in tables]
+    _each(into, "ALTER TABLE {} ADD CONSTRAINT {} {}", keys)
+    _each(into, "ALTER TABLE {} ENABLE TRIGGER USER", [(_quoted(into, table),) for table in tables])
+    for table in tables:
+        _count_on(into, table)
+    before += [*_ledger(rows), *_logs(rows)]
+    after = [*(_read(into, table) for table in tables), *_ledger(into), *_logs(into)]
+    for was, became in zip(before, after, strict=True):
+        require(was == became, NOT_MOVED, what=f"{was.what} ≠ {became.what}")
+    into.exec_driver_sql(f"ANALYZE {', '.join(_quoted(into, table) for table in tables)}")
+    return after
+
+
+_KEYS = """
+SELECT conrelid::regclass::text, quote_ident(conname), pg_get_constraintdef(oid)
+FROM pg_constraint WHERE contype = 'f' AND connamespace = 'public'::regnamespace ORDER BY 1, 2
+"""
+"""Foreign keys: tables that point at each other can be filled in no order. Made anew, they look at every row."""
+
+
+def _each(into: Connection, statement: str, named: Sequence[Sequence[str]]) -> None:
+    for names in named:
+        into.exec_driver_sql(statement.format(*names))
+
+
+def _quoted(into: Connection, table: sa.Table) -> str:
+    return into.dialect.identifier_preparer.format_table(table)
+
+
+def _copy(rows: Connection, into: Connection, table: sa.Table) -> Proved:
+    columns = ", ".join(into.dialect.identifier_preparer.format_column(one) for one in table.columns)
+    driver = into.connection.driver_connection
+    assert driver is not None
+    seen = _Seen(table.name)
+    with driver.cursor().copy(f"COPY {_quoted(into, table)} ({columns}) FROM STDIN") as copy:
+        for row in _rows(rows, table):
+            seen.add(row)
+            copy.write_row(row)
+    return seen.proved()
+
+
+def _read(connection: Connection, table: sa.Table) -> Proved:
+    seen = _Seen(table.name)
+    for row in _rows(connection, table):
+        seen.add(row)
+    return seen.proved()
+
+
+def _rows(connection: Connection, table: sa.Table) -> Iterator[list[Any]]:
+    """Every row as plain values, the same whichever database it comes from."""
+    for row in connection.execute(sa.select(table), execution_options={"yield_per": AT_ONCE}):
+        yield [value.fen if isinstance(value, Money) else value for value in row]
+
+
+class _Seen:
+    """How many rows, and a sum over the hash of each: equal in whatever order they are read."""
+
+    def __init__(self, name: str) -> None:
+        self.name, self.count, self.sum = name, 0, 0
+
+    def add(self, row: list[Any]) -> None:
+        self.count += 1
+        short = [
+            hashlib.sha256(one).digest() if type(one) is bytes and len(one) > LONG else one for one in row
+        ]
+        self.sum += int.from_bytes(hashlib.sha256(repr(short).encode()).digest())
+
+    def proved(self) -> Proved:
+        return Proved(self.name, self.count, f"{self.sum % 2**256:064x}")
+
+
+def _count_on(into: Connection, table: sa.Table) -> None:
+    """New rows are numbered after those that came."""
+    key = table.autoincrement_column
+    if key is not None:
+        sequence = sa.func.pg_get_serial_sequence(_quoted(into, table), key.name)
+        into.execute(sa.select(sa.func.setval(sequence, sa.func.max(key))))
+
+
+def _ledger(connection: Connection) -> Iterator[Proved]:
+    """What was moved in all, and what each kind of account holds."""
+    moved, fen = connection.execute(sa.select(sa.func.count(), sa.func.sum(Posting.amount))).one()
+    yield Proved("ledger: moved", moved, str(fen or Money(0)))
+    query = sa.select(LedgerAccount.kind, sa.func.count(), sa.func.sum(LedgerAccount.balance))
+    for kind, count, balance in sorted(connection.execute(query.group_by(LedgerAccount.kind)).all()):
+        yield Proved(f"ledger: {kind}", count, str(balance))
+
+
+def _logs(connection: Connection) -> Iterator[Proved]:
+    """The root of each log, over its entries themselves."""
+    for key, code in connection.execute(sa.select(Log.id, Log.code).order_by(Log.id)).all():
+        entries = sa.select(LogEntry.entry).where(LogEntry.log_id == key).order_by(LogEntry.index)
+        leaves = [merkle.leaf_hash(entry) for entry in connection.execute(entries).scalars()]
+        yield Proved(f"log {code}: root", len(leaves), merkle.root_of(leaves).hex())

@@ -1,0 +1,227 @@
+"""What proposals answers and hears: names, interest, the council's motions, objections, gates, the cycle's end."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_rules import add_working_days
+from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals import desk_queries, due_queries, postponing, told_queries
+from micro_projects.proposals.listing import queries as listed
+from micro_projects.proposals.photos import queries as photo_queries
+from micro_projects.proposals.points import queries as point_queries
+from micro_projects.proposals.proposal import (
+    actions,
+    author_queries,
+    deferring,
+    disclosure_actions,
+    page_queries,
+    queries,
+    rules,
+    urgent_actions,
+)
+from micro_projects.proposals.screening import actions as screening_actions
+from micro_projects.proposals.screening import decision_actions
+from micro_projects.web.i18n.messages import AgendaDue, say
+
+READMIT_TITLE = N_("申诉：提案%(code)s《%(title)s》")
+READMIT_TEXT = N_("同意提案%(code)s《%(title)s》的申诉，恢复为通过初审，并补充公示。")
+ASK_TITLE = N_("提请复议：提案%(code)s《%(title)s》")
+ASK_TEXT = N_("同意就提案%(code)s《%(title)s》不予审定一事，提请区里复议一次。")
+
+LAPSE_AT_ONCE = 3
+WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("selected", "reconsidering")}
+
+
+def describe(ids: Sequence[int]) -> dict[int, Described]:
+    """A proposal as others speak of it."""
+    return {key: Described(title, f"/proposals/{code}") for key, code, title in listed.names(ids)}
+
+
+def titles(codes: Sequence[str]) -> dict[str, str]:
+    """What proposals are called, by code."""
+    return queries.titles(codes)
+
+
+def interested(subject_id: int) -> set[int]:
+    """The author, and the authors of what was merged into it."""
+    return page_queries.authors(subject_id)
+
+
+def goes_on_in(subject_id: int) -> Subject:
+    """The proposal that it was merged into, at whatever remove; else itself."""
+    proposal = queries.by_id(subject_id)
+    return goes_on_in(proposal.merged_into_id) if proposal.merged_into_id else proposal.ref
+
+
+def site(subject_id: int) -> tuple[int, int] | None:
+    """Where it lies on its community's map, in millionths of a degree; none when only its grid is known."""
+    there = point_queries.newest(subject_id)
+    return (there.lon, there.lat) if there and there.lon is not None and there.lat is not None else None
+
+
+def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Appeals against screening wait for the council (P4)."""
+    waiting = queries.appeals_waiting(place_id)
+    if not waiting:
+        return []
+    texts, working_days = queries.versions([p.id for p, _ in waiting]), places.calendar()
+    return [
+        AgendaDue(
+            p.ref,
+            p.code,
+            say(READMIT_TITLE, code=p.code, title=p.title),
+            say(READMIT_TEXT, code=p.code, title=p.title),
+            texts[p.id].text_hash,
+            add_working_days(appeal.at, queries.cycle_of(p).pack.appeal_council_days, working_days),
+        )
+        for p, appeal in waiting
+    ]
+
+
+def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """The appeal was decided."""
+    screening_actions.appeal_decided(subject_id, choice == "carry", by, now)
+
+
+def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Refused proposals about which the district may be asked once (P14)."""
+    waiting = page_queries.refused(place_id)
+    until = decision_actions.ask_untils(waiting)
+    passed_on = due_queries.asking_with_office([p.id for p in waiting if now >= until[p.id]])
+    texts = queries.versions([p.id for p in waiting])
+    return [
+        AgendaDue(
+            p.ref,
+            p.code,
+            say(ASK_TITLE, code=p.code, title=p.title),
+            say(ASK_TEXT, code=p.code, title=p.title),
+            texts[p.id].text_hash,
+            until[p.id],
+        )
+        for p in waiting
+        if now < until[p.id] or p.id in passed_on
+    ]
+
+
+def refusal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """The council asks the district, or does not."""
+    decision_actions.asked(subject_id, choice == "carry", by, now)
+
+
+def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Urgent projects that the council has not decided on yet."""
+    return [
+        AgendaDue(
+            p.ref,
+            p.code,
+            say(N_("追认应急项目“%(title)s”"), title=p.title),
+            say(
+                N_("追认街道按应急立项的“%(title)s”，最多%(estimate)s，由应急预备金支付。"),
+                title=p.title,
+                estimate=p.estimate,
+            ),
+            queries.text_hash(p.id, p.version),
+        )
+        for p in queries.urgent(place_id)
+        if urgent_actions.may_be_ratified(p, now)
+    ]
+
+
+def urgent_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """The council ratified it, or did not."""
+    urgent_actions.decided(queries.by_id(subject_id), choice == "carry", by, now)
+
+
+def waits_for(subject_id: int, notice: Notice) -> bool:
+    """Whether a step of it waits for that notice: not once it has ended or gone back, nor for a void vote's."""
+    if notice.kind not in WAIT_FOR:
+        return True
+    state = queries.by_id(subject_id).state
+    if (notice.kind, state) == ("D1", "deferred"):  # while the council may still take it up
+        return not due_queries.is_counted(notice.cycle_id) and not queries.carried_to(subject_id)
+    if state not in WAIT_FOR[notice.kind]:
+        return False
+    return state not in ("advanced", "selected") or told_queries.is_told(subject_id, notice.kind)
+
+
+def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
+    """D1 let a proposal go: deliberation begins when its phase has come (P6). D3: what missed the vote is deferred."""
+    if notice_kind == "D1":
+        proposal = queries.by_id(subject_id)
+        if disclosure_actions.may_begin(proposal, now):
+            disclosure_actions.begin(by, proposal, now)
+    elif notice_kind == "D3" and (cycle_id := queries.by_id(subject_id).cycle_id):
+        deferring.defer_left(cycle_id, now)
+
+
+def unfinished(cycle_id: int) -> bool:
+    """Whether a proposal of the cycle is not final (C3); what goes on in a later cycle does not hold this one."""
+    states = queries.states(cycle_id)
+    if "deferred" in states and not due_queries.has_deferred(cycle_id):
+        states.remove("deferred")
+    return rules.unfinished(
+        states,
+        disclosed=queries.first_notice(cycle_id, "D1") is not None,
+        appeals_closed=str(cycle_id) in queries.done_keys(rules.APPEALS_CLOSED),
+        appeal_open=queries.appeal_open(cycle_id),
+        result=due_queries.has_result(cycle_id),
+        void=due_queries.is_void(cycle_id),
+    )
+
+
+def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
+    """Of more than one act should hold, some lapse already; whether any did."""
+    left = queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT))
+    some = left[:LAPSE_AT_ONCE] if len(left) > LAPSE_AT_ONCE else []
+    for proposal in some:
+        actions.lapse(by, proposal, now)
+    return bool(some)
+
+
+def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
+    """What never reached the ballot lapses with its cycle."""
+    for proposal in queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT)):
+        actions.lapse(by, proposal, now)
+
+
+ANSWERS = {
+    ("describe", "proposal"): describe,
+    ("titles", "proposal"): titles,
+    ("interested", "proposal"): interested,
+    ("interested_each", "proposal"): page_queries.authors_of,
+    ("has_interest", "proposal"): author_queries.has_written,
+    ("goes_on_in", "proposal"): goes_on_in,
+    ("waits_for", "proposal"): waits_for,
+    ("appealable", "notice"): due_queries.select_appealable,
+    ("may_appeal", "notice"): due_queries.may_appeal,
+    ("site", "proposal"): site,
+    ("owns_file", "proposal"): photo_queries.is_authors,
+    ("file_only_for", "proposal"): photo_queries.only_for,
+    ("agenda_due", "proposal.readmit"): readmissions,
+    ("motion_decided", "proposal.readmit"): readmission_decided,
+    ("agenda_due", "proposal.ask_district"): refusals,
+    ("motion_decided", "proposal.ask_district"): refusal_decided,
+    ("agenda_due", "proposal.ratify"): urgent_due,
+    ("motion_decided", "proposal.ratify"): urgent_decided,
+    ("objection_upheld", "proposal"): disclosure_actions.objection_upheld,
+    ("objection_upheld_each", "proposal"): disclosure_actions.objection_upheld_each,
+    ("pack_passed", "cycle"): postponing.pack_passed,
+    ("desk", "proposals"): desk_queries.desk,
+}
+LISTENS = (
+    ("notice_posted", "notice", disclosure_actions.note_texts),
+    ("gate_opened", "proposal", gate_opened),
+    ("gate_opened", "cycle", postponing.gate_opened),
+    ("proposing_told", "cycle", deferring.remind),
+    ("cycle_ending", "cycle", cycle_ending),
+    ("cycle_unfinished", "cycle", unfinished),
+    ("cycle_waits", "cycle", due_queries.cycle_waits),
+    ("cycle_ended", "cycle", cycle_ended),
+)

@@ -1,0 +1,118 @@
+"""What proposals write to people: the author, and whoever must act next. Never a reason that names a person."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters import passing_on
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.i18n.messages import say
+
+SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。接下来征集%(needed)d人附议，%(until)s截止。")
+SECONDED = N_("提案《%(title)s》附议人数已够，接下来由街道初审。")
+NOT_SECONDED = N_("提案《%(title)s》附议人数不足，本年度没有进入初审。下一年度欢迎再提。")
+SCREENED_IN = N_("提案《%(title)s》通过初审，将在提议公开里公示。")
+SCREENED_OUT = N_("提案《%(title)s》没有通过初审，理由写在提案页；可以向议事会申诉一次。")
+READMITTED = N_("提案《%(title)s》的申诉成立，恢复为通过初审，并补充公示。")
+NOT_READMITTED = N_("提案《%(title)s》的申诉没有成立，初审结果维持。")
+BEGUN = N_("提案《%(title)s》开始商议，请留意居民的提问，尽快答复。")
+AMEND = N_("对提案《%(title)s》的异议成立，请修改文本；修改后会补充公示。")
+AMEND_FOR_VOTE = N_("对提案《%(title)s》的异议成立，请修改文本；修改后重新征求意见，才能再由议事会表决。")
+AMEND_DEFERRED = N_("对提案《%(title)s》的异议成立，请修改文本；它仍然顺延，不因修改而重新表决。")
+UPHELD_CARRIED = N_(
+    "对提案《%(title)s》的异议成立。它已经带到下一年度（%(code)s），原来这一件不用再修改，也不重新表决。"
+)
+APPEALED = N_(
+    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+    "扣除回避后议事会应到不足五人的，由街道代为决定。"
+)
+APPEALED_BEFORE = N_(
+    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+)
+"""As letters of earlier versions say it; they are read in English too."""
+APPEAL_PASSED_ON = N_(
+    "您对提案《%(title)s》初审的申诉，因议事会扣除回避后应到不足五人，改由街道在%(until)s前代为决定。"
+)
+APPEAL_COMES = N_("提案《%(title)s》的提案人对初审提出申诉，议事会应在%(until)s前决定，请列入下一次会议。")
+APPEAL_WAITS = N_("对提案《%(title)s》初审的申诉还没有决定，期限到%(until)s为止，请尽快召集会议。")
+APPEAL_LATE = N_("对提案《%(title)s》初审的申诉逾期没有决定（期限%(until)s），已经公开。")
+TAKEN_BACK = N_("提案《%(title)s》的一份书面同意或承诺被收回，重新取得以前不能列入投票。")
+APPROVED = N_("提案《%(title)s》已由街道审定立项，接下来进入实施。")
+APPROVED_BY_DISTRICT = N_("提案《%(title)s》已由区里审定立项，接下来进入实施。")
+REFUSED = N_("提案《%(title)s》街道不予审定，依据写在提案页；议事会可以提请区里复议一次。")
+REFUSED_BY_DISTRICT = N_("提案《%(title)s》区里不予审定，依据写在提案页；议事会可以提请区里复议一次。")
+DISTRICT_ASKED = N_("议事会已把提案《%(title)s》提请区里复议，区里决定以后再告诉您。")
+DISTRICT_NOT_ASKED = N_("议事会表决过，不把提案《%(title)s》提请区里复议。")
+REFUSED_FINALLY = N_("提案《%(title)s》终局不予审定。")
+LAPSED = N_("提案《%(title)s》随本年度结束而终止。")
+UNSENT = N_("征集已经截止，您的草稿《%(title)s》没有提交，不再往下办。文字还看得到，下次征集时可以接着用。")
+DEFERRED = N_("提案《%(title)s》顺延；附议保留，可以带到下一年度。")
+AFTER_COUNT = N_(
+    "提案《%(title)s》进入商议时，本年度的表决已经计票，所以顺延；附议保留，下一年度征集时可以带过去。"
+)
+MISSED_VOTE = N_("提案《%(title)s》没有赶上本年度的表决，顺延；附议保留，下一年度征集时可以带过去。")
+LAPSED_DEFERRED = N_("顺延的提案《%(title)s》随本年度结束而终止；下一年度征集时，可以带着附议再提。")
+TO_CARRY = N_(
+    "您顺延的提案《%(title)s》可以连同附议带到%(year)d年度：请在%(until)s前到提案页按一下，或者请社区工作者代办。"
+)
+ASK_COMES = N_(
+    "提案《%(title)s》街道不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
+)
+ASK_COMES_AFTER_DISTRICT = N_(
+    "提案《%(title)s》区里不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
+)
+ASK_LONGER = N_("系统曾经打不开，议事会把提案《%(title)s》提请区里复议的期限顺延到%(until)s。")
+URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次议事会要决定是否追认，请先看一看。")
+CARRIED = N_("“%(title)s”按应急立项，由您经办。公示期满以后开工，请先准备好。")
+CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
+"""As letters of earlier versions say it; they are read in English too."""
+RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
+NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本年度不能再按应急立项。")
+BY_OFFICE = {
+    DISTRICT_ASKED: N_(
+        "议事会应到不足五人，由街道代为决定：把提案《%(title)s》提请区里复议，区里决定以后再告诉您。"
+    ),
+    DISTRICT_NOT_ASKED: N_("议事会应到不足五人，由街道代为决定：不把提案《%(title)s》提请区里复议。"),
+    RATIFIED: N_("议事会应到不足五人，由街道代为决定：追认应急立项“%(title)s”。"),
+    NOT_RATIFIED: N_(
+        "议事会应到不足五人，由街道代为决定：不追认应急立项“%(title)s”；本年度不能再按应急立项。"
+    ),
+}
+OVERDUE = N_("提案《%(title)s》%(step)s已经逾期，现在区里也可以办理。")
+TELL_OF_APPEAL = N_(
+    "提案《%(title)s》没有通过初审，提案人收不到消息。请告诉本人：提议公开期满以前可以申诉一次，窗口可以代办。"
+)
+TELL_TO_AMEND = N_(
+    "对提案《%(title)s》的异议成立，提案人收不到消息。请告诉本人：要按期修改文本，窗口可以代办。"
+)
+TELL_TO_CARRY = N_(
+    "顺延的提案《%(title)s》可以连同附议带到%(year)d年度，提案人收不到消息。请在%(until)s前问本人带不带，窗口可以代办。"
+)
+_AT_ONCE = frozenset({SCREENED_OUT, AMEND, AMEND_FOR_VOTE, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
+"""A limit runs, or has run out, for whoever reads these, though they name none to come."""
+
+
+def send(
+    people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: object
+) -> None:
+    """One message about a proposal."""
+    told = say(msgid, title=proposal.title, **facts)
+    inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
+
+
+def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:
+    """Of one community's proposals, those whose author no letter reaches: a worker is led to them at the counter."""
+    authors = [one.author_id for one in proposals]
+    if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
+        place = db.session.get_one(Place, proposals[0].place_id)
+        told = [
+            (say(msgid, title=one.title, **facts), f"/c/{place.code}/counter/{entries[one.author_id]}")
+            for one in proposals
+            if one.author_id in entries
+        ]
+        passing_on.ask_workers(place.path, told, now)

@@ -1,0 +1,266 @@
+"""`serve`: web workers, scheduler and signer, forked from one application, started and stopped together."""
+
+from __future__ import annotations
+
+import ctypes
+import gc
+import logging
+import os
+import signal
+import socket
+import sys
+import threading
+from collections.abc import Callable
+from functools import partial
+from ipaddress import ip_address
+from pathlib import Path
+from typing import Any, NoReturn
+
+from flask import Flask
+from gunicorn.app.base import BaseApplication
+from sqlalchemy.orm import configure_mappers
+
+from micro_projects.app import TICK_MARK
+from micro_projects.community.people.roll.clue_rules import initials
+from micro_projects.db.advisory_locks import CLOCK, long_turn_if_free
+from micro_projects.disclosure.periods.uptime_watch import Watch
+from micro_projects.disclosure.redactions import keeping as redaction_keeping
+from micro_projects.disclosure.signing import keys as log_keys
+from micro_projects.disclosure.signing import signer as signing
+from micro_projects.extensions import db
+from micro_projects.proposals.similar.rules import weights
+from micro_projects.settings import Settings
+from micro_projects.web.pdf import compiler
+
+THREADS = 6
+THREADS_POSTGRESQL = 12
+"""There a thread waits for the server at every statement; who wait together have their ballots written together."""
+TICK_SECONDS = 5
+"""Between two ticks: what is due counts from its own instant, however late the tick; each asks a hundred questions."""
+SHARED_MEMORY = Path("/dev/shm")  # nosec B108
+HEAD_START = 1.0
+"""Seconds for the first page."""
+GARBAGE = (10_000, 10, 100)
+"""When garbage is looked for. A page makes thousands of objects; looking through all stops a worker for 0.2 s."""
+MAX_REQUESTS = 50_000
+"""Requests after which a worker is replaced, which returns fragmented memory to the system."""
+PATIENCE = 20
+"""Seconds that children are given to finish their requests."""
+
+
+def serve(app: Flask) -> int:
+    """Run until told to stop; when a child dies the others are stopped. Returns the exit code.
+
+    2, with one line, when others may read the keys of the log.
+
+    Forked, not started anew: the application is loaded once, which is most of a start's time.
+    """
+    settings: Settings = app.extensions["settings"]
+    if settings.signer and (exposed := log_keys.exposed(settings.keys)):
+        print(exposed, file=sys.stderr)  # noqa: T201 - for the person who started it
+        return 2
+    configure_mappers()  # once, not in each process at its first request
+    _load_dictionaries()
+    gc.freeze()
+    gc.set_threshold(*GARBAGE)
+    with app.app_context():
+        redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
+        db.session.remove()
+        db.engine.dispose()  # no connection crosses a fork
+    children = {_fork(lambda: _web(app, settings)), _fork(lambda: _a_little_later(_clockwork, app))}
+    if settings.signer:
+        children.add(_fork(lambda: _a_little_later(signer, app)))
+    if settings.channels:
+        children.add(_fork(lambda: _a_little_later(_messenger, app)))
+    print(_greeting(settings), flush=True)  # noqa: T201 - for the person who started it
+    told = False
+
+    def stop(*_: object) -> None:
+        nonlocal told
+        told = True
+        _signal(children, signal.SIGTERM)
+        signal.alarm(PATIENCE)
+
+    signal.signal(signal.SIGTERM, stop)
+    signal.signal(signal.SIGINT, stop)
+    signal.signal(signal.SIGALRM, lambda *_: _signal(children, signal.SIGKILL))
+    failed = 0
+    while children:
+        pid, status = os.wait()
+        children.discard(pid)
+        if not told:
+            failed = failed or os.waitstatus_to_exitcode(status) or 1
+            stop()
+            told = False
+    return abs(failed)
+
+
+def _signal(children: set[int], what: signal.Signals) -> None:
+    for pid in children:
+        os.kill(pid, what)
+
+
+def _fork(work: Callable[[], None]) -> int:
+    pid = os.fork()
+    if pid:
+        return pid
+    _die_with_parent()
+    _run(work)
+
+
+def _run(work: Callable[[], None]) -> NoReturn:
+    code = 1
+    try:
+        work()
+        code = 0
+    except SystemExit as leaving:
+        code = int(leaving.code or 0)
+    except BaseException:
+        logging.getLogger(__name__).exception("a child process failed")
+    finally:
+        sys.stdout.flush()
+        os._exit(code)
+
+
+def _die_with_parent() -> None:
+    """Linux only: a parent that is killed takes its children along, so that the next start finds its port free."""
+    try:
+        ctypes.CDLL(None).prctl(1, signal.SIGTERM)
+    except (AttributeError, OSError):
+        return
+
+
+class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
+    """Gunicorn around the loaded application."""
+
+    def __init__(self, app: Flask, options: dict[str, Any]) -> None:
+        self.app, self.given = app, options
+        super().__init__()
+
+    def load_config(self) -> None:
+        """Our settings, nothing from files or the command line."""
+        for name, value in self.given.items():
+            self.cfg.set(name, value)
+
+    def load(self) -> Flask:
+        """What each worker serves."""
+        return self.app
+
+
+def _load_dictionaries() -> None:
+    """Load them before forking: the processes share the memory, and no transaction waits for the first use."""
+    weights("路灯", "")  # zh only
+    initials("路灯")  # zh only
+
+
+def _web(app: Flask, settings: Settings) -> None:
+    compiler.own_process = True
+    options: dict[str, Any] = {
+        "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
+        "workers": settings.workers,
+        "threads": threads(settings.database_url),
+        "worker_class": "gthread",
+        "max_requests": MAX_REQUESTS if settings.workers > 1 else 0,  # a lone worker has no stand-in
+        "max_requests_jitter": MAX_REQUESTS // 2 if settings.workers > 1 else 0,
+        "limit_request_line": 8190,  # as nginx: signing in names the page before, with its Chinese words
+        "loglevel": "warning",
+        "control_socket_disable": True,  # it would lie in the account's home, the same for every installation
+    }
+    if os.access(SHARED_MEMORY, os.W_OK):
+        options["worker_tmp_dir"] = str(SHARED_MEMORY)
+    _Web(app, options).run()
+
+
+def threads(database_url: str) -> int:
+    """How many requests a worker answers at a time."""
+    return THREADS if database_url.startswith("sqlite") else THREADS_POSTGRESQL
+
+
+def _addresses(settings: Settings) -> list[str]:
+    """This machine asks itself whether pages are served; whoever stands in front may be another."""
+    told = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
+    if not told:
+        return ["127.0.0.1"]
+    return [told] if _holds_loopback(settings.listen) else ["127.0.0.1", told]
+
+
+def _holds_loopback(listen: str) -> bool:
+    """Whether 127.0.0.1 is served by it, and so cannot be bound beside it."""
+    address = ip_address(listen)
+    if address.version == 6 and address.is_unspecified:
+        with socket.socket(socket.AF_INET6) as one:
+            return not one.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
+    return address.is_unspecified or listen == "127.0.0.1"
+
+
+def _greeting(settings: Settings) -> str:
+    lines = [f"http://127.0.0.1:{settings.port}"]
+    if settings.demo:
+        lines += [
+            "demo accounts: resident01 … resident60, council01 … council21, moderator, moderator2, worker1 …",
+            "worker3, committee, affairs, officer, officer2, district, finance, contractor1 … contractor4,",
+            f"auditor, admin; password: {settings.demo_password}",
+        ]
+    return "\n".join(lines)
+
+
+def _a_little_later(work: Callable[[Flask], None], app: Flask) -> None:
+    """Whoever starts it waits for the first page: until that is there, nothing else needs the machine."""
+    if not _told_to_stop().wait(HEAD_START):
+        work(app)
+
+
+def _clockwork(app: Flask) -> None:
+    """The clock's own process: a tick at once, then every few seconds, never two together.
+
+    It looks whether pages are served first, so that no gate opens before an outage is known. Of several machines one at
+    a time does what is due.
+    """
+    from micro_projects.community.people.roll import carrying
+    from micro_projects.disclosure.sheets.making import make_due
+    from micro_projects.server.scheduler import Beat, Unasked, run, tick
+
+    mark: Path = app.extensions["settings"].home / TICK_MARK
+    watch = Watch(app, app.extensions["settings"].port)
+
+    def alive(keep_turn: Callable[[], object]) -> None:
+        watch.look()
+        make_due(app)
+        mark.touch()
+        keep_turn()
+
+    def work() -> None:
+        watch.look()
+        with app.app_context(), long_turn_if_free(db.engine, CLOCK) as keep_turn:
+            if keep_turn:
+                try:
+                    tick(app, Beat(app, partial(alive, keep_turn)))
+                except Unasked:
+                    make_due(app)
+                    raise  # no mark: /readyz tells
+                make_due(app)
+        mark.touch()
+
+    logging.getLogger("apscheduler").setLevel(logging.ERROR)
+    stop = _told_to_stop()
+    threading.Thread(target=carrying.run, args=(app, stop), name="rolls", daemon=True).start()
+    run(Beat(app, work), TICK_SECONDS, stop)
+
+
+def _messenger(app: Flask) -> None:
+    """Sends messages, where a channel is set: apart from the clock, because others' servers may be slow."""
+    from micro_projects.community.delivery import sending
+
+    sending.run(app, _told_to_stop())
+
+
+def signer(app: Flask) -> None:
+    """The signer's own process, until it is told to stop: it ends between two passes, never within one."""
+    signing.run_signer(app, _told_to_stop())
+
+
+def _told_to_stop() -> threading.Event:
+    stop = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: stop.set())
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent tells us
+    return stop

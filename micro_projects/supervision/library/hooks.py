@@ -1,0 +1,45 @@
+"""What the library answers and hears: prices for who proposes, settled and evaluated projects."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from micro_projects.execution.project import closing
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.subject import Subject
+from micro_projects.supervision.evaluations import queries as evaluations
+from micro_projects.supervision.library import actions
+from micro_projects.supervision.library.desk import desk
+from micro_projects.supervision.library.guiding import price_guidance
+from micro_projects.web.i18n.messages import Sentence
+
+
+def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
+    """A final account makes an entry, an evaluation's result judges it."""
+    if kind == "notice.E4":
+        actions.enter(ref.id, at)
+    elif kind == "notice.E5":
+        made = evaluations.newest(ref.id)
+        if made is not None:
+            actions.judge(made)
+
+
+def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
+    """Its entry, once it is settled."""
+    if project.state not in closing.SETTLED:
+        return []
+    return [(_("在资料库里：单价、经验、参照提案"), url_for("library.past", code=project.code))]
+
+
+ANSWERS = {
+    ("price_guidance", "proposal"): price_guidance,
+    ("desk", "library"): desk,
+}
+LISTENS = (
+    ("disclosed", "project", disclosed),
+    ("project_links", "project", project_links),
+)

@@ -1,0 +1,187 @@
+"""What oversight answers and hears: who supervises, what holds a payment, what is open, whom silence replaces."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from flask import render_template
+from flask_babel import gettext as _
+from markupsafe import Markup
+from sqlalchemy import ColumnElement, exists, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.ending.retention_queries import Defect
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.machine import MACHINE as PROJECT
+from micro_projects.execution.project.models import Contract, Project
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Described
+from micro_projects.supervision.oversight import queries, rules
+from micro_projects.supervision.oversight.desk import desk
+from micro_projects.supervision.oversight.findings import actions as finding_actions
+from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.findings import review_queries
+from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
+from micro_projects.supervision.oversight.models import Finding
+from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
+from micro_projects.web.formatting import last_minute
+from micro_projects.web.transactions import now
+
+SHORT = 40
+"""Characters of a finding's words that a payment's page has room for."""
+HOLDS = {
+    "raised": N_("居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，等待书面答复，%(due)s前。"),
+    "answered": N_(
+        "居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，已经书面答复，等%(holder)s复查，%(due)s前。"
+    ),
+}
+"""What holds a payment, by the finding's state: which one it is, what it says, whose turn it is."""
+
+
+def supervisors(project_id: int) -> set[int]:
+    """Who supervises a project now."""
+    return queries.serving(project_id)
+
+
+def describe(ids: Sequence[int]) -> dict[int, Described]:
+    """Findings as others speak of them."""
+    rows = db.session.scalars(select(Finding).where(Finding.id.in_(ids)))
+    return {f.id: Described(_("发现事项%(code)s", code=f.code), f"/findings/{f.code}") for f in rows}
+
+
+def payment_holds(project_id: int) -> list[str]:
+    """What stops a project's next payment, in words."""
+    return [
+        _(
+            HOLDS[f.state],
+            finding=f.code,
+            text=f.told if len(f.told) <= SHORT else f"{f.told[:SHORT]}…",
+            due=last_minute(f.due_at),
+            holder=_(rules.REVIEWERS[review_queries.turn(f, now())]) if f.state == "answered" else "",
+        )
+        for f in finding_queries.holds(project_id)
+    ]
+
+
+def payment_part(project: Project, request: PaymentRequest, by: Actor | None) -> Markup:
+    """On a payment's page: what was found about it, and the way to find something."""
+    raises = by is not None and (
+        rules.office_of(by, project.path)
+        or ("supervisor" in by.roles and queries.may_supervise(project.id, by.id))
+    )
+    rows = finding_queries.of_payment(project.id, request.number)
+    page = render_template(
+        "supervision/oversight/_payment.html",
+        project=project,
+        request_=request,
+        rows=rows,
+        raises=raises,
+        states=FINDING_STATES,
+        tones=FINDING_TONES,
+        rules=rules,
+        now=now(),
+    )
+    return Markup(page if rows or raises else "")  # nosec B704 - a template of ours, escaped there
+
+
+def open_findings(project_id: int) -> list[int]:
+    """Findings about a project not closed yet."""
+    return finding_queries.open_of(project_id)
+
+
+def project_defects(project_id: int) -> list[Defect]:
+    """The same with their names: what keeps a project's retention."""
+    rows = finding_queries.open_rows(project_id)
+    contract = projects.contract(project_id) if rows and projects.by_id(project_id).retention_until else None
+    last = finding_queries.last_chances(rows)
+    since = {f.id: _to_mend_since(f, contract, last.get(f.id)) for f in rows}
+    return [
+        Defect(
+            f.id,
+            _("发现事项%(code)s", code=f.code),
+            f"/findings/{f.code}",
+            since[f.id],
+            reported_at=f.raised_at,
+        )
+        for f in rows
+    ]
+
+
+def _to_mend_since(finding: Finding, contract: Contract | None, last: datetime | None) -> datetime | None:
+    """Only a defect of the ended work, found under its last contract and waiting for an answer, is the firm's.
+
+    From its `last` chance on, no answer stops its days or begins them again.
+    """
+    if finding.severity not in rules.DEFECTS or finding.payment is not None:
+        return None
+    since = last or (finding.state_since if finding.state == "raised" else None)
+    return since if contract and contract.at <= finding.raised_at else None
+
+
+def project_findings(project_id: int) -> list[dict[str, Any]]:
+    """A project's findings for its page: one statement."""
+    return [
+        {
+            "title": _(rules.SEVERITIES[f.severity]),
+            "text": f.told,
+            "url": f"/findings/{f.code}",
+            "at": f.raised_at,
+            "by": _(rules.RAISED_AS[f.raised_as]),
+            "state": _(FINDING_STATES[f.state]),
+            "tone": FINDING_TONES[f.state],
+        }
+        for f, _name in finding_queries.of_subject(project_id)
+    ]
+
+
+def funded(project: Project, by: Actor, now: datetime) -> None:
+    """X2 begins."""
+    supervision_actions.open_call(project, by, now)
+
+
+def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+    """The lot for supervisors was drawn."""
+    seat_actions.drawn(lot, members, by, now)
+
+
+def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
+    """Supervisors let a limit pass (X8): as many are replaced as stand by, and all who must stand aside."""
+    began = [wait.since for wait in projects.late(project_id, now) if wait.what == what]
+    seat_actions.replace_silent(by, projects.by_id(project_id), max(began, default=now), now)
+
+
+def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:
+    """In an auditor's sample somebody marked as having voted says that they did not."""
+    finding_actions.raise_finding(by, round_, "serious", text, now)
+
+
+def lot_wanted() -> ColumnElement[bool]:
+    """Until the project is over."""
+    return exists().where(Project.id == Lot.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
+
+
+ANSWERS = {
+    ("lot_wanted", queries.PURPOSE): lot_wanted,
+    ("supervisors", "project"): supervisors,
+    ("supervised_by", "project"): queries.supervised_by,
+    ("describe", "finding"): describe,
+    ("finding_count", "project"): finding_queries.count_about,
+    ("desk", "oversight"): desk,
+}
+LISTENS = (
+    ("marks_denied", "round", marks_denied),
+    ("project_funded", "project", funded),
+    ("lot_drawn", queries.PURPOSE, drawn),
+    ("supervisor_silent", "project", silent),
+    ("payment_holds", "project", payment_holds),
+    ("payment_parts", "payment", payment_part),
+    ("open_findings", "project", open_findings),
+    ("project_defects", "project", project_defects),
+    ("project_findings", "project", project_findings),
+)

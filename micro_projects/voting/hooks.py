@@ -1,0 +1,344 @@
+"""What voting answers and hears: motions on results, lots between equals, upheld objections, desks."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from typing import Any
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import ColumnElement, Select, exists, select
+
+from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.disclosure.log.queries import newest_of_each
+from micro_projects.disclosure.notices.actions import shut_gates
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting import restoring, week
+from micro_projects.voting.entry import desk as paper_desk
+from micro_projects.voting.freezing.queries import is_not_repeated, never_rewritten, review_until, roll_until
+from micro_projects.voting.keepers import actions as keeper_actions
+from micro_projects.voting.keepers import pages as keeper_pages
+from micro_projects.voting.keepers.queries import to_vote_or_kept
+from micro_projects.voting.opening import actions as count_actions
+from micro_projects.voting.reconciliation import pages as reconcile_pages
+from micro_projects.voting.reconciliation import queries as reconcile_queries
+from micro_projects.voting.results import actions as result_actions
+from micro_projects.voting.results import files as round_files
+from micro_projects.voting.results import noticed
+from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_queries
+from micro_projects.voting.rounds.models import Round, VoidRequest
+from micro_projects.voting.samples import actions as sample_actions
+from micro_projects.voting.samples import rules as sample_rules
+from micro_projects.web import transactions
+from micro_projects.web.formatting import last_minute, moment
+from micro_projects.web.i18n.messages import AgendaDue, say
+
+ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
+ADOPT_WITH = N_(
+    "同意确认%(round)s按公布的规则计出的投票结果；票数少%(short)d张、多%(over)d张，已证明无论怎样都不改变入选项目。"
+)
+VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。")
+VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新表决。")
+
+
+def describe(ids: Sequence[int]) -> dict[int, Described]:
+    """A round as others speak of it."""
+    rows = db.session.scalars(*_select_describe(ids))
+    return {r.id: Described(pages.title_of(r), url_for("voting.round", code=r.code)) for r in rows}
+
+
+@built_once
+def _select_describe(ids: Sequence[int]) -> Select[Round]:
+    return select(Round).where(Round.id.in_(ids))
+
+
+def interested(subject_id: int) -> set[int]:
+    """Nobody is recused from adopting a whole result (P12)."""
+    return set()
+
+
+def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Counted rounds wait for the council to adopt the result; not one whose difference could change a winner."""
+    found = []
+    for round_ in queries.of_place(place_id, "counted"):
+        known = reconcile_queries.proof(round_.id)
+        if not reconcile_queries.may_be_adopted(round_):
+            continue
+        facts: dict[str, Any] = {"round": round_.code}
+        if known is not None:
+            facts |= {"short": known.missing, "over": known.surplus}
+        found.append(
+            AgendaDue(
+                round_.ref,
+                round_.code,
+                say(N_("确认%(round)s的投票结果"), round=round_.code),
+                say(ADOPT if known is None else ADOPT_WITH, **facts),
+                round_.frozen_hash,
+            )
+        )
+    return found
+
+
+def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """Carried: adopted. Lost: it stays counted and may be moved again; the council never swaps projects."""
+    if choice == "carry":
+        result_actions.adopt(by, queries.by_id(subject_id), now)
+
+
+def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Motions to void, with their ground; a second void only once the district agreed."""
+    found = []
+    for request, round_ in void_queries.void_requests(place_id):
+        if void_queries.needs_consent(round_, request):
+            continue
+        ground = rules.GROUNDS[request.ground]
+        found.append(
+            AgendaDue(
+                round_.ref,
+                round_.code,
+                say(N_("作废%(round)s"), round=round_.code),
+                say(VOID_COUNCIL if round_.without_vote else VOID, round=round_.code, ground=ground),
+            )
+        )
+    return found
+
+
+def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """The council voted on voiding."""
+    result_actions.void_decided(by, queries.by_id(subject_id), choice == "carry", now)
+
+
+def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
+    """Proposals that the council resolves one by one (resolve_by council, or too few voted)."""
+    found = []
+    for round_ in queries.of_place(place_id, "frozen", "reconciled"):
+        if round_.resolve_by != "council":
+            continue
+        for line in queries.result(round_.id):
+            if line.allocation is None and line.project.proposal_id is not None:
+                facts = {"code": line.project.code, "title": line.project.title, "cost": line.project.cost}
+                found.append(
+                    AgendaDue(
+                        Subject("proposal", line.project.proposal_id),
+                        line.project.code,
+                        say(N_("决议提案“%(title)s”"), title=line.project.title),
+                        say(N_("同意把提案%(code)s“%(title)s”列入本年度实施，费用%(cost)s。"), **facts),
+                        line.project.text_hash,
+                    )
+                )
+    return found
+
+
+def proposal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+    """One recorded vote on one proposal."""
+    result_actions.resolve_one(by, subject_id, choice == "carry", now)
+
+
+def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
+    """Against D3: a fault of procedure voids the round, one of substance defers its winners; a fact is corrected."""
+    round_ = queries.by_id(subject_id)
+    if round_.state != "adopted":
+        return
+    if outcome == "procedure":
+        result_actions.void(by, round_, rules.UPHELD, now)
+        ids = [round_.id, *(one.id for one in queries.proposals_of(round_.id))]
+        shut_gates(newest_of_each(ids, "D3").values(), ids)
+    elif outcome == "substance":
+        winners = [one.id for one in queries.proposals_of(round_.id) if one.state == "selected"]
+        objection_upheld_each(winners, notice, outcome, by, now)
+    elif outcome == "fact":
+        files, withheld = round_files.attached_to(notice), noticed.of(round_).withheld
+        files = round_files.attachments(round_) if files is None else files
+        files = {name: file for name, file in files.items() if name not in withheld}
+        result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")
+
+
+def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> None:
+    """A fault of procedure against D3, heard through one of its proposals: that notice's round is void."""
+    round_id = queries.noticed_by(proposal_id, notice.id)
+    if round_id is not None:
+        objection_upheld(round_id, notice, "procedure", by, now)
+
+
+def lot_drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+    """The order between equals is known."""
+    if lot.subject_kind == "round":
+        count_actions.lot_drawn(queries.by_id(lot.subject_id), by, now)
+
+
+def resolved_hash(proposal_id: int) -> bytes | None:
+    """The hash of the text that was voted on (invariant 3)."""
+    row = queries.resolved(proposal_id)
+    return row[0].text_hash if row else None
+
+
+def resolved_cost(proposal_id: int) -> Money | None:
+    """What was resolved for a selected proposal; None when it is not funded."""
+    row = queries.resolved(proposal_id)
+    return row[0].cost if row and row[1].funded else None
+
+
+def proposal_life(proposal_id: int) -> dict[str, str] | None:
+    """Where a proposal stands in its round, for the proposal's page: place and reason once counted."""
+    row = queries.on_ballot_of(proposal_id)
+    if row is None:
+        return None
+    at, round_ = row
+    if round_.state not in rules.COUNTED:
+        said = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
+        if round_.resolve_by == "council":
+            said["title"] = _("由议事会逐项表决")
+        if round_.state == "void":
+            said |= _after_void(round_, db.session.get_one(Proposal, proposal_id))
+        return said | {"resolve_by": round_.resolve_by} | _to_vote(round_)
+    rank = at.allocation.place if at.allocation else 0
+    if at.tally is None:
+        title = _("由议事会逐项表决")
+    elif round_.in_points:
+        title = _("居民投票结果：第%(rank)s位，%(score)s分", rank=rank, score=at.tally.score)
+    else:
+        title = _("居民投票结果：第%(rank)s位，%(votes)s票", rank=rank, votes=at.tally.votes)
+    url = url_for("voting.result", code=round_.code) + f"#p-{at.project.code}"
+    reason = round_files.explanations([at], round_files.voice(_, [at])).get(at.project.code, "")
+    said = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
+    if round_.state == "counted" and reconcile_queries.could_change(round_):
+        said["now"] = _("这一轮的票数差异可能改变入选项目，结果不能确认，只能作废重投。")
+    return said
+
+
+def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
+    """As `now`, why it is not voted on again, or not yet."""
+    if proposal.state == "on_ballot" and (until := roll_until(round_)) and transactions.now() < until:
+        return {
+            "now": _(
+                "上一轮因名册有错作废；%(until)s前改正名册，之后重新交付表决。", until=last_minute(until)
+            )
+        }
+    if proposal.state == "on_ballot" and (until := review_until(round_, transactions.now())):
+        return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
+    if proposal.state != "not_funded":
+        return {}
+    if never_rewritten([proposal.id]):
+        return {"now": _("对它内容的异议成立，这个文本不能审定，所以这一轮作废以后不再表决。")}
+    came_back = proposal.state_since >= round_.state_since
+    if came_back and is_not_repeated(round_):
+        return {"now": _("这一轮作废以后，年度资金中已经没有钱办它，不再重新表决。")}
+    return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
+
+
+def _to_vote(round_: Round) -> dict[str, str]:
+    """As `now`, from when or until when residents vote on it; empty when they do not."""
+    if round_.resolve_by == "residents" and round_.state == "frozen":
+        if round_.keepers and transactions.now() >= round_.opens_at:
+            return {"now": _("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。")}
+        return {"now": _("已列入居民投票，%(opens)s开始投票。", opens=moment(round_.opens_at))}
+    if round_.resolve_by == "residents" and round_.state == "open":
+        closes = last_minute(round_.closes_at)
+        return {"now": _("已列入居民投票，现在可以投，到%(closes)s截止。", closes=closes)}
+    return {}
+
+
+def unfinished(cycle_id: int) -> bool:
+    """A round that still waits keeps its cycle open."""
+    return queries.unfinished(cycle_id)
+
+
+def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Ballots not cast yet, a share kept beyond one's term; paper; what waits for the council and the district."""
+    items = paper_desk.items(actor, now)
+    for own in to_vote_or_kept(actor, now) if actor.rolls or not actor.roles else ():
+        items += [_to_cast(own)] if own.state == "open" else keeper_pages.of_former(actor, own)
+    paths = [h.path for h in actor.holdings if h.role in ("moderator", "district")]
+    since = now - timedelta(days=rules.REPEAT_DAYS) if "district" in actor.roles else None
+    for round_, request in queries.for_desk(paths, since) if paths else ():
+        there = actor.roles_in(round_.path)
+        if "moderator" in there and round_.state != "void":
+            items += _of_moderator(round_, request)
+        if "district" in there:
+            items += _of_district(round_, request, now)
+    return items
+
+
+def _to_cast(round_: Round) -> DeskItem:
+    endpoint, facts = "voting.vote" if round_.on_web else "voting.round", {"round": pages.title_of(round_)}
+    return DeskItem(N_("%(round)s：请您投票"), endpoint, {"code": round_.code}, round_.closes_at, facts)
+
+
+def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
+    """What the council is to be convened for."""
+    held, items = request is not None and request.by_id is None, []
+    if request and void_queries.needs_consent(round_, request):
+        items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
+    elif request and held:
+        page = "voting.round" if request.ground == "key" else "voting.reconciliation"
+        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), page, round_))
+    elif request:
+        items.append(_item(N_("请议事会表决%(round)s的作废动议"), "voting.round", round_))
+    if round_.resolve_by == "council":
+        items.append(_item(N_("请议事会逐项表决%(round)s的项目"), "voting.round", round_))
+    elif round_.state == "counted" and not held:
+        items.append(_item(N_("请议事会确认%(round)s的结果"), "voting.result", round_))
+    return items
+
+
+def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> list[DeskItem]:
+    if round_.state == "void":
+        until = review_until(round_, now, ("reconsidering",))
+        what = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
+        return [_item(what, "voting.round", round_, until)] if until else []
+    if request and void_queries.needs_consent(round_, request):
+        return [_item(N_("%(round)s有作废动议"), "voting.round", round_)]
+    return []
+
+
+def _item(
+    what: str, endpoint: str, round_: Round, until: datetime | None = None, *, waits: bool = False
+) -> DeskItem:
+    return DeskItem(what, endpoint, {"code": round_.code}, until, {"round": round_.code}, waits=waits)
+
+
+def lot_wanted() -> ColumnElement[bool]:
+    """A void round has no equals to put in order."""
+    return ~exists().where(Round.id == Lot.subject_id, Round.state == "void")
+
+
+ANSWERS = {
+    ("lot_wanted", "tie"): lot_wanted,
+    ("describe", "round"): describe,
+    ("interested", "round"): interested,
+    ("need_not_vote", "round"): queries.need_not_vote,
+    ("agenda_due", "result.adopt"): results_due,
+    ("motion_decided", "result.adopt"): result_decided,
+    ("agenda_due", "result.void"): voids_due,
+    ("motion_decided", "result.void"): void_decided,
+    ("agenda_due", "proposal.resolve"): proposals_due,
+    ("motion_decided", "proposal.resolve"): proposal_decided,
+    ("objection_upheld", "round"): objection_upheld,
+    ("resolved_hash", "proposal"): resolved_hash,
+    ("resolved_cost", "proposal"): resolved_cost,
+    ("desk", "voting"): desk,
+    ("desk", "voting.week"): week.desk,
+    ("desk", "voting.reconcile"): reconcile_pages.desk,
+    ("desk", "voting.keepers"): keeper_pages.desk,
+}
+LISTENS = (
+    ("round_frozen", "round", keeper_actions.frozen),
+    ("lot_drawn", "tie", lot_drawn),
+    ("lot_drawn", sample_rules.PURPOSE, sample_actions.drawn),
+    ("round_void", "proposal", round_void),
+    ("not_approvable", "proposal", result_actions.not_approvable),
+    ("proposal_life", "proposal", proposal_life),
+    ("frozen_on", "person", enrolment.frozen_on),
+    ("restored", "place", restoring.restored),
+    ("cycle_unfinished", "cycle", unfinished),
+    ("cycle_waits", "cycle", queries.cycle_waits),
+)

@@ -1,0 +1,149 @@
+"""What voting writes to people: that their proposal is on the ballot, and how it came out. Never about a ballot."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.letters.actions import send
+from micro_projects.community.people import queries as people
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.conditions.rules import LACKS
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.rules import Standing
+from micro_projects.web.i18n.messages import say
+
+ON_BALLOT = N_("您的提案“%(title)s”交由居民投票：从%(opens)s投到%(closes)s，名册上的居民都可以投。")
+TO_COUNCIL = N_("您的提案“%(title)s”交由居民议事会逐项表决，表决结果会公示。")
+SELECTED = N_("您的提案“%(title)s”入选了。接下来由议事会确认结果并公示，公示期满后由街道审定。")
+NOT_FUNDED = N_("您的提案“%(title)s”这次没有入选。原因和差多少票，请看结果页。")
+AGAIN = N_("第%(round)s轮投票作废，您的提案“%(title)s”会重新交由居民投票。")
+BY_COUNCIL = {
+    SELECTED: N_("议事会表决，您的提案“%(title)s”入选了。全部表决完以后公示，公示期满后由街道审定。"),
+    NOT_FUNDED: N_("议事会表决，您的提案“%(title)s”这次没有入选。原因请看结果页。"),
+    AGAIN: N_("第%(round)s轮作废，您的提案“%(title)s”会重新交付表决。"),
+}
+"""Instead of those, where the council resolves."""
+BY_OFFICE = {
+    SELECTED: N_(
+        "议事会应到不足五人，由街道代为决定：您的提案“%(title)s”入选了。全部决定以后公示，公示期满后由街道审定。"
+    ),
+    NOT_FUNDED: N_("议事会应到不足五人，由街道代为决定，您的提案“%(title)s”这次没有入选。原因请看结果页。"),
+}
+
+DEFERRED = N_(
+    "您的提案“%(title)s”没有赶上这一轮投票，顺延。%(why)s附议保留：补齐以后可以再表决，也可以带到下一年度。"
+)
+NO_LIST = N_("上一轮作废以后，您的提案“%(title)s”还不能交付表决，顺延。%(why)s附议保留，可以带到下一年度。")
+HELD = N_("公示还没有结束，或者还有异议没有处理完。")
+NEWER = N_("改过的文本还没有公示。")
+EXCLUDED = N_(
+    "您的提案“%(title)s”不参加重新表决：和它互斥的另一件提案已经立项，或者还可能经复议立项，两件只能办一件。"
+    "下一年度可以重新提出。"
+)
+NOT_REWRITTEN = N_(
+    "您的提案“%(title)s”不参加重新表决：对它内容的异议成立，这个文本不能审定。下一年度可以修改后重新提出。"
+)
+IN_DOUBT = N_("%(round)s作废，剩下的钱不够办您的提案“%(title)s”；是否重新表决，定了以后再告诉您。")
+NO_MONEY = N_("年度资金中已经没有钱，不再重新表决，您的提案“%(title)s”本年度办不了。下一年度可以再提。")
+TOO_LITTLE = N_("剩下的钱不够办您的提案“%(title)s”，不再重新表决，本年度办不了。下一年度可以再提。")
+ROLL = N_("%(round)s因名册有错作废。请在%(until)s前把名册改正；过了这个时间，下一轮就按那时的名册冻结。")
+BOX = N_("%(round)s延长到%(closes)s截止：票箱不要打开，纸质选票照常收。")
+
+
+def leave_box_shut(round_: Round, now: datetime) -> None:
+    """To the community's workers, when a vote on paper goes on beyond its closing minute."""
+    if round_.on_paper:
+        workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
+        send(workers, say(BOX, round=round_.code, closes=round_.closes_at), _url(round_), now)
+
+
+def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
+    """To the community's workers, when a round is voided for its roll."""
+    workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
+    url = f"/c/{queries.place_of(round_).code}/roll"
+    send(workers, say(ROLL, round=round_.code, until=until), url, now)
+
+
+def excluded(proposal: Proposal, now: datetime) -> None:
+    """To the author, when another has the one place of its exclusive group."""
+    url = f"/proposals/{proposal.code}"
+    send([proposal.author_id], say(EXCLUDED, title=proposal.title), url, now, at_once=True)
+
+
+def not_rewritten(proposal: Proposal, now: datetime) -> None:
+    """To the author, when a round is void and an objection of substance was upheld against their text."""
+    url = f"/proposals/{proposal.code}"
+    send([proposal.author_id], say(NOT_REWRITTEN, title=proposal.title), url, now, at_once=True)
+
+
+def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> None:
+    """To the author, when a void round left too little to vote over, or nothing."""
+    text = say(TOO_LITTLE if some_left else NO_MONEY, title=proposal.title)
+    send([proposal.author_id], text, f"/proposals/{proposal.code}", now)
+
+
+def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: bool = False) -> None:
+    """To the author, when the list was fixed without theirs, or after a void round `no_list` is: why."""
+    if standing.excluded:
+        excluded(proposal, now)
+        return
+    why = [say(told) for kind, told in LACKS.items() if kind not in standing.conditions]
+    if not standing.gate:
+        why.append(say(HELD))
+    if not standing.same_text:
+        why.append(say(NEWER))
+    url = f"/proposals/{proposal.code}"
+    text = say(NO_LIST if no_list else DEFERRED, title=proposal.title, why=why)
+    send([proposal.author_id], text, url, now, at_once=True)
+
+
+def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
+    """To each author, when the round is frozen."""
+    url = _url(round_)
+    council = round_.resolve_by == "council"
+    for p in proposals:
+        text = (
+            say(TO_COUNCIL, title=p.title)
+            if council
+            else say(
+                ON_BALLOT,
+                title=p.title,
+                opens={"moment": round_.opens_at.isoformat()},
+                closes=round_.closes_at,
+            )
+        )
+        send([p.author_id], text, url, now)
+
+
+def counted(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
+    """To each author, once the council may adopt what was counted."""
+    for proposal in proposals:
+        resolved(proposal, round_, now)
+
+
+def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: bool = False) -> None:
+    """To the author: how it came out."""
+    text = SELECTED if proposal.state == "selected" else NOT_FUNDED
+    send(
+        [proposal.author_id],
+        say(BY_OFFICE[text] if by_office else _as_resolved(text, round_), title=proposal.title),
+        _url(round_, "/result"),
+        now,
+    )
+
+
+def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = False) -> None:
+    """To the author, when the round is voided; `in_doubt`: there may be no money for another."""
+    text = say(IN_DOUBT if in_doubt else _as_resolved(AGAIN, round_), round=round_.code, title=proposal.title)
+    send([proposal.author_id], text, _url(round_), now)
+
+
+def _as_resolved(text: str, round_: Round) -> str:
+    return BY_COUNCIL[text] if round_.resolve_by == "council" else text
+
+
+def _url(round_: Round, page: str = "") -> str:
+    return f"/rounds/{round_.code}{page}"

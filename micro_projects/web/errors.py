@@ -1,0 +1,230 @@
+"""How a refusal reaches a person: a page that says why and what next; JSON for a program."""
+
+from __future__ import annotations
+
+import errno
+import sqlite3
+from datetime import date, datetime
+from typing import Any
+
+from cryptography.exceptions import InvalidTag
+from flask import Flask, Response, current_app, g, jsonify, redirect, render_template, request
+from flask_babel import gettext as _
+from flask_wtf.csrf import CSRFError
+from werkzeug.exceptions import HTTPException
+
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal, Refused
+from micro_projects.web.concurrency_limit import AGAIN_SECONDS
+from micro_projects.web.formatting import day, last_minute, moment
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.idempotency import DONE_BEFORE, SentBefore, was_done, was_left, where_it_led
+from micro_projects.web.security import came_from, pressed_here
+from micro_projects.web.transactions import ACTED, now
+
+NOT_FOUND = Refusal(
+    "not_found", N_("没有这个页面，或者它不对外公开。"), N_("请检查网址，或从首页、搜索重新查找。"), 404
+)
+EXPIRED_FORM = Refusal(
+    "expired_form",
+    N_("这个表单打开太久，已经过期；您的内容还没有提交。"),
+    N_("请按浏览器的“返回”，内容仍在页面里；刷新登录后再提交一次。"),
+    400,
+)
+SIGNED_OUT = Refusal(
+    "signed_out",
+    N_("您没有登录，或者登录已经失效；您的内容还没有提交。"),
+    N_("请先复制下面的文字，再登录，重新办一次。"),
+    400,
+)
+TOO_LARGE = Refusal(
+    "too_large",
+    N_("提交的内容太大，没有保存。"),
+    N_("每张照片不超过 12 MB，文字不超过一万字；请缩小后再提交。"),
+    413,
+)
+WRONG_METHOD = Refusal("wrong_method", N_("这个网址不能这样访问。"), N_("请从页面上的按钮办理。"), 405)
+BAD_REQUEST = Refusal(
+    "bad_request", N_("请求的内容读不懂，什么也没有改动。"), N_("请返回上一页，刷新后再试。"), 400
+)
+BROKEN = Refusal(
+    "broken",
+    N_("系统出了故障，这一步没有办成，什么也没有改动。"),
+    N_("请稍后再试；如仍不行，请打社区电话，由工作人员代办。"),
+    500,
+)
+UNAVAILABLE = Refusal(
+    "unavailable",
+    N_("系统暂时无法读写数据，什么也没有改动。"),
+    N_("请过几分钟再试；截止时间临近的，请打社区电话登记。"),
+    503,
+)
+UNANSWERED = Refusal(
+    "unanswered",
+    N_("连接正好在保存的时候断了，现在还不知道这一步有没有办成。"),
+    N_(
+        "请先不要重办。过几分钟打开刚才的页面看一看：已经有了就是办成了，没有再办一次；也可以打社区电话询问。"
+    ),
+    503,
+)
+DONE_UNSEEN = Refusal(
+    "done_not_shown",
+    N_("您提交的内容已经保存，只是接下来的页面出了故障，显示不出来。"),
+    N_("请不要重复提交；从首页重新打开就能看到。"),
+    500,
+)
+NO_STORE = Refusal(
+    "no_store",
+    N_("数据库或磁盘出了故障，命令没有做完：%(what)s"),
+    N_("请先排除故障；再看看已经做了哪些（micro-projects doctor），然后接着做。"),
+    503,
+)
+"""For whoever types commands."""
+NO_PATH = Refusal(
+    "no_path",
+    N_("这个路径用不了，命令没有做完：%(what)s"),
+    N_("请核对路径，看看它所在的文件夹在不在，再运行一次。"),
+)
+OTHER_KEY = Refusal(
+    "other_key",
+    N_("服务器上的密钥打不开这份加密的资料，这一步没有办成。"),
+    N_("请告诉管理员：把本区原来的 people-1.key 放回去，再重新启动。急事请打社区电话。"),
+    503,
+)
+PROBLEM = "application/problem+json"
+"""How a program is answered; one of ours asks for it by name."""
+_NO_DISK = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
+_DAMAGED = frozenset({sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB})
+_BY_STATUS = {404: NOT_FOUND, 405: WRONG_METHOD, 413: TOO_LARGE}
+
+
+def words(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
+    """Why and what next, in the request's language, facts filled in."""
+    shown = {name: _shown(name, value) for name, value in facts.items()}
+    return _fill(_(refusal.why), shown), _fill(_(refusal.next), shown)
+
+
+def line(refused: Refused) -> str:
+    """The same of one that was raised, as one line: for beside a form."""
+    return (" " if language() == "en" else "").join(filter(None, words(refused.refusal, refused.facts)))
+
+
+def lines(refused: Refused | None) -> list[str]:
+    """That line as the forms' macros take it (`extra`); nothing when nothing was refused."""
+    return [line(refused)] if refused else []
+
+
+_BEGINNINGS = frozenset({"starts", "opens", "due", "since"})
+"""Facts that are the first instant of something; every other instant is an end: 24:00, not 0:00 of the next day."""
+
+
+def _shown(name: str, value: Any) -> Any:
+    if isinstance(value, Money):
+        return str(value)
+    if isinstance(value, datetime):
+        return moment(value) if name in _BEGINNINGS else last_minute(value)
+    if isinstance(value, date):
+        return day(value, weekday=False)
+    return _(value) if isinstance(value, str) and value else value
+
+
+def _fill(text: str, facts: dict[str, Any]) -> str:
+    return text % facts if "%(" in text else text
+
+
+def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Response | str, int]:
+    """The response that says a refusal."""
+    why, then = words(refusal, facts or {})
+    if request.path.startswith("/api/") or request.accept_mimetypes.best == PROBLEM:
+        problem = jsonify(
+            type=f"urn:micro-projects:refusal:{refusal.code}", title=why, detail=then, status=refusal.status
+        )
+        problem.content_type = PROBLEM
+        return problem, refusal.status
+    page = render_template(
+        "_frame/refusal.html",
+        refusal=refusal,
+        why=why,
+        next=then,
+        status=refusal.status,
+        back_url=came_from(),
+    )
+    return page, refusal.status
+
+
+def init(app: Flask) -> None:
+    """Every way a request can fail ends as a refusal page."""
+
+    @app.errorhandler(Refused)
+    def refused(error: Refused) -> Any:
+        if error.refusal.status < 500 and ACTED not in request.environ and was_done(now()):
+            return sent_before(error)
+        said = answer(error.refusal, error.facts)
+        return (*said, {"Retry-After": str(AGAIN_SECONDS)}) if said[1] == 503 else said
+
+    @app.errorhandler(SentBefore)
+    def sent_before(error: Exception) -> Any:
+        request.environ[ACTED] = True
+        where = where_it_led()
+        return redirect(where, 303) if where else answer(DONE_BEFORE)
+
+    @app.errorhandler(CSRFError)
+    def expired(error: CSRFError) -> Any:
+        g.own_expired = pressed_here() and not was_left()
+        return answer(EXPIRED_FORM)
+
+    @app.errorhandler(HTTPException)
+    def http(error: HTTPException) -> Any:
+        if error.code is not None and 300 <= error.code < 400:
+            return error
+        return answer(_BY_STATUS.get(error.code or 500, BAD_REQUEST if (error.code or 500) < 500 else BROKEN))
+
+    @app.errorhandler(InvalidTag)
+    def other_key(error: InvalidTag) -> Any:
+        app.logger.exception("keys/people-1.key does not open this; see micro-projects doctor")
+        return answer(_what_became(error, OTHER_KEY))
+
+    @app.errorhandler(Exception)
+    def broken(error: Exception) -> Any:
+        from sqlalchemy.exc import DBAPIError
+
+        app.logger.exception("unexpected", extra={"path": request.path})
+        if app.config["TESTING"] and not isinstance(error, DBAPIError):
+            raise error
+        unavailable = is_unavailable(error)
+        if unavailable and "_login_user" not in g:
+            # Flask-Login has no public way to skip its user loader, which would query the database again.
+            g._login_user = current_app.login_manager.anonymous_user()  # type: ignore[attr-defined]
+        return answer(_what_became(error, UNAVAILABLE if unavailable else BROKEN))
+
+
+def _what_became(error: Exception, nothing_done: Refusal) -> Refusal:
+    """The refusal that is true: an act may be written although its page cannot be shown."""
+    if getattr(getattr(error, "orig", None), "unanswered", False):
+        g.unanswered = True
+        return UNANSWERED
+    return DONE_UNSEEN if request.environ.get(ACTED) else nothing_done
+
+
+def is_unavailable(error: Exception) -> bool:
+    """Whether the database or the disk is not there: then a page must not ask the database who is looking at it."""
+    from sqlalchemy.exc import DBAPIError, OperationalError
+    from sqlalchemy.exc import TimeoutError as NoConnectionFree
+
+    if isinstance(error, OSError):
+        return error.errno in _NO_DISK
+    if isinstance(error, DBAPIError) and error.connection_invalidated:
+        return True  # the server ended it, and named the reason instead
+    return isinstance(error, OperationalError | sqlite3.OperationalError | NoConnectionFree)
+
+
+def cause(error: Exception) -> Refused | None:
+    """A database, disk, path or key that is not there, for whoever operates it: what it says, in one line."""
+    if isinstance(error, InvalidTag):
+        return Refused(OTHER_KEY)
+    if isinstance(error, FileNotFoundError | NotADirectoryError | IsADirectoryError) and error.filename:
+        return Refused(NO_PATH, what=str(error))
+    told = getattr(error, "orig", None) or error
+    if not is_unavailable(error) and getattr(told, "sqlite_errorcode", 0) & 0xFF not in _DAMAGED:
+        return None
+    return Refused(NO_STORE, what=" ".join(str(told).split()))

@@ -1,0 +1,1 @@
+"""Locale selection and translated messages."""

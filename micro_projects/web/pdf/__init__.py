@@ -1,0 +1,1 @@
+"""PDF documents, rendered with Typst."""
