@@ -22,8 +22,8 @@ from flask import Flask, Response, request
 from sqlalchemy import text
 
 from machine import durable_write, percentile, progress, show, table
+from micro_projects.db.engine import create_engine
 from micro_projects.demo.visitor import Visitor
-from micro_projects.extensions import create_engine
 from support import ballot, postgres, rundir
 from support.databases import KINDS, Databases
 from support.founded import PASSWORD

@@ -17,8 +17,9 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
+from micro_projects.db.types import UtcDateTime
 from micro_projects.disclosure.log.disclosing import part_hash
-from micro_projects.extensions import Base, UtcDateTime
+from micro_projects.extensions import Base
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes.actions import root_of

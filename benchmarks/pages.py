@@ -21,7 +21,8 @@ from sqlalchemy import Connection, text
 from config import from_environment
 from machine import Times, measure, progress, show, table
 from micro_projects.app import create_app
-from micro_projects.extensions import create_engine, db
+from micro_projects.db.engine import create_engine
+from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.listing.queries import derived
 from support import ballot, engines, quick, rundir, year

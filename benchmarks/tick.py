@@ -25,7 +25,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import jobs, tick
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 from support import founded, rundir
 from support.databases import Databases
 from support.statements import counted

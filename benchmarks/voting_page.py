@@ -13,7 +13,7 @@ from pages import CHOICES, CYCLE, READER, application, bare, by_turns, filled_ag
 from sqlalchemy import Connection, text
 
 from machine import Times, progress, table
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from micro_projects.voting.rounds.ballot_rules import FORMS
 from support import ballot, rundir
 from support.databases import Databases

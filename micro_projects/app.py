@@ -16,8 +16,9 @@ from werkzeug.middleware.proxy_fix import ProxyFix
 
 from micro_projects import registry
 from micro_projects.community.people.vault import Vault
+from micro_projects.db.engine import configure_engine
 from micro_projects.disclosure.signing.queries import signing_failed
-from micro_projects.extensions import configure_engine, db
+from micro_projects.extensions import db
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.clock_jump import Steady
@@ -37,8 +38,9 @@ from micro_projects.web import (
     templating,
 )
 from micro_projects.web.application import Application
+from micro_projects.web.context import me_or_none
 from micro_projects.web.i18n import locale
-from micro_projects.web.transactions import leapt, me_or_none
+from micro_projects.web.transactions import leapt
 
 TOP = top()
 MAX_REQUEST = 33 * 1024 * 1024

@@ -14,7 +14,7 @@ sys.path[0] = str(Path(__file__).resolve().parent.parent)
 
 
 from micro_projects import registry  # noqa: E402
-from micro_projects.extensions import create_engine  # noqa: E402
+from micro_projects.db.engine import create_engine  # noqa: E402
 from micro_projects.ops import migrations  # noqa: E402
 
 

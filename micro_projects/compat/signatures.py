@@ -34,7 +34,7 @@ def _discussion(
 
 
 def _cast(today: Function, round_: Any, form: Any, way: Any, receipt: Any) -> Any:
-    from micro_projects.web.transactions import now
+    from micro_projects.web.context import now
 
     return today(round_, way, receipt, form.own_word(), now())
 

@@ -21,9 +21,10 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.rules import NO_PROPOSAL
 from micro_projects.web.access import NOT_ALLOWED, allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, pressed
+from micro_projects.web.transactions import pressed
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,11 +22,11 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes.views import to_ballot
 from micro_projects.web.access import NOT_ALLOWED, allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import me, now
 
 _SERVE = frozenset({"worker", "admin"})
 

@@ -23,8 +23,8 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds.models import Round
+from micro_projects.web.context import me
 from micro_projects.web.optimistic_lock import SHOWN, mark
-from micro_projects.web.transactions import me
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,8 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import MACHINE
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class Cycle(IsSubject, HasState, Base):

@@ -17,7 +17,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import NEEDED, NO_CYCLE
-from micro_projects.db.query_cache import another, built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 

@@ -15,11 +15,12 @@ from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 room = bp
 """The blueprint's name in the first release."""

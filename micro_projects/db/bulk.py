@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import json
+from collections.abc import Mapping, Sequence
 from datetime import datetime
+from functools import cache
 from itertools import chain
 from typing import Any, cast
 
-from sqlalchemy import Table, func, select, text
+from sqlalchemy import Connection, Executable, Table, bindparam, func, select, text
+from sqlalchemy.dialects import sqlite
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects.extensions import UtcDateTime, db
+from micro_projects.db.session import db
+from micro_projects.db.types import UtcDateTime
 
 AT_ONCE = 50
 """Rows in one statement of SQLite's: beginning and ending one takes as long as a row."""
@@ -70,3 +74,39 @@ def grown(*models: Any) -> None:
         db.session.rollback()
         db.session.execute(text(f"ANALYZE (SKIP_LOCKED) {', '.join(one.__table__.name for one in models)}"))
         db.session.commit()
+
+
+def insert_few(
+    connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]], key: tuple[str, ...] = ()
+) -> None:
+    """Insert the rows of acts that are done together, in their order; each in place of one with the same `key`.
+
+    PostgreSQL gets them as one value, so that it is the same statement however many they are.
+    """
+    if connection.dialect.name == "sqlite":
+        connection.execute(_into_sqlite(table, tuple(rows[0]), key), rows)
+    else:
+        last = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
+        said = json.dumps(list(last), default=_as_postgresql_reads)
+        connection.execute(_into_postgresql(table, tuple(rows[0]), key), {"rows": said})
+
+
+@cache
+def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+    into = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
+    others = {name: into.excluded[name] for name in columns if name not in key}
+    return into.on_conflict_do_update(index_elements=key, set_=others) if key else into
+
+
+@cache
+def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+    names = ", ".join(columns)
+    rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
+    into = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
+    others = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
+    instead = f" ON CONFLICT ({', '.join(key)}) DO UPDATE SET {others}"  # nosec B608 - names of ours
+    return text(into + instead if key else into)
+
+
+def _as_postgresql_reads(value: bytes | datetime) -> str:
+    return rf"\x{value.hex()}" if isinstance(value, bytes) else value.isoformat()

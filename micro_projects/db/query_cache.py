@@ -2,36 +2,24 @@
 
 from __future__ import annotations
 
-import json
-import os
-import threading
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from datetime import datetime
-from functools import cache, lru_cache, wraps
+from collections.abc import Callable
+from functools import lru_cache, wraps
 from inspect import signature
 from typing import Any, ParamSpec, TypeVar, cast
 
 from sqlalchemy import (
-    ColumnElement,
-    Connection,
     Dialect,
     Executable,
     SelectBase,
-    Table,
-    and_,
     bindparam,
-    false,
-    func,
     inspect,
     literal_column,
-    or_,
     text,
 )
-from sqlalchemy.dialects import sqlite
 from sqlalchemy.orm import aliased
-from sqlalchemy.sql import WriteableColumnCollection
 from sqlalchemy.types import TypeEngine
 
+from micro_projects.db import patches  # noqa: F401
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 
 M = TypeVar("M")
@@ -128,28 +116,6 @@ def another(model: type[M], part: str) -> type[M]:
     return cast("type[M]", _ALIASES[model, part])
 
 
-def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
-    """An alias or subquery indexes its columns when it is first asked for one, and threads share them.
-
-    Another thread that asks meanwhile is told that there is none. SQLAlchemy then takes the table's own column, warns,
-    and keeps that: a statement asks about the wrong row for as long as the process lives.
-    """
-    lock = threading.RLock()
-    os.register_at_fork(before=lock.acquire, after_in_parent=lock.release, after_in_child=lock.release)
-
-    @wraps(find)
-    def locked(*args: P.args, **kwargs: P.kwargs) -> M:
-        with lock:
-            return find(*args, **kwargs)
-
-    return locked
-
-
-WriteableColumnCollection.corresponding_column = _one_at_a_time(  # type: ignore[method-assign]
-    WriteableColumnCollection.corresponding_column
-)
-
-
 def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEngine[Any]) -> Executable:
     """What `build` makes of parameters with these names and types, written out with all its constants.
 
@@ -159,65 +125,3 @@ def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEng
     said = text(str(built.compile(dialect=dialect, compile_kwargs={"literal_binds": True})))
     bound = said.bindparams(*(bindparam(name, type_=type_) for name, type_ in types.items()))
     return bound.columns(*(literal_column(f"c{n}") for n in range(len(built.selected_columns))))
-
-
-def insert_few(
-    connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]], key: tuple[str, ...] = ()
-) -> None:
-    """Insert the rows of acts that are done together, in their order; each in place of one with the same `key`.
-
-    PostgreSQL gets them as one value, so that it is the same statement however many they are.
-    """
-    if connection.dialect.name == "sqlite":
-        connection.execute(_into_sqlite(table, tuple(rows[0]), key), rows)
-    else:
-        last = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
-        said = json.dumps(list(last), default=_as_postgresql_reads)
-        connection.execute(_into_postgresql(table, tuple(rows[0]), key), {"rows": said})
-
-
-@cache
-def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
-    into = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
-    others = {name: into.excluded[name] for name in columns if name not in key}
-    return into.on_conflict_do_update(index_elements=key, set_=others) if key else into
-
-
-@cache
-def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
-    names = ", ".join(columns)
-    rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
-    into = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
-    others = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
-    instead = f" ON CONFLICT ({', '.join(key)}) DO UPDATE SET {others}"  # nosec B608 - names of ours
-    return text(into + instead if key else into)
-
-
-def _as_postgresql_reads(value: bytes | datetime) -> str:
-    return rf"\x{value.hex()}" if isinstance(value, bytes) else value.isoformat()
-
-
-def fixed(value: int | str) -> ColumnElement[Any]:
-    """A number or a word of ours, written into the statement.
-
-    Bound, and compared as in the condition of an `index_where`, it has SQLite plan the whole statement at every use.
-    """
-    return literal_column(str(value) if isinstance(value, int) else "'" + value.replace("'", "''") + "'")
-
-
-def few_after(column: Any, since: Any) -> ColumnElement[bool]:
-    """`column > since`, where the years before are many.
-
-    Of a bound that it cannot see PostgreSQL expects a third of all rows, and reads them all; of a range, one in 200.
-    """
-    return and_(column > since, column < fixed("9999-01-01"))
-
-
-def starts_with(column: Any, value: Any) -> ColumnElement[bool]:
-    """`column.startswith`, for a value that is bound later: every character in it means itself."""
-    return cast(ColumnElement[bool], func.substr(column, 1, func.length(value)) == value)
-
-
-def in_or_below(column: Any, paths: Iterable[Any]) -> ColumnElement[bool]:
-    """That the path in `column` is one of these places', or lies below one."""
-    return or_(false(), *(starts_with(column, path) for path in paths))

@@ -11,7 +11,7 @@ from micro_projects.community.people.sign_in.two_step_views import enter
 from micro_projects.demo import moving
 from micro_projects.kernel.refusal import N_, Refusal, found
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 bp = Blueprint("demo", __name__)
 STATIONS = {

@@ -10,7 +10,8 @@ from sqlalchemy import Executable, case, exists, func, or_, select, true
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.periods.models import NoticeExtension

@@ -28,11 +28,12 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/notices/<code>")

@@ -10,7 +10,7 @@ from sqlalchemy import Select, Text, cast, exists, or_, select
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.journal.waiting import Day, Moment
-from micro_projects.db.query_cache import fixed
+from micro_projects.db.expressions import fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.ending.retention_queries import ASKED_WITHIN

@@ -26,7 +26,8 @@ from sqlalchemy import (
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
-from micro_projects.db.query_cache import built_once, in_or_below, starts_with
+from micro_projects.db.expressions import in_or_below, starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.funds.models import Posting, Strike
@@ -60,7 +61,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal.author_queries import select_written
-from micro_projects.web import transactions
+from micro_projects.web import context
 
 OFFICES = frozenset({"worker", "officer", "finance", "district"})
 OF_ACCOUNT = ("answer_account", "decide_account")
@@ -86,7 +87,7 @@ def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) ->
     supervised = list(calls("supervised_by", "project", actor.id)) if supervises else []
     rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
     # no table says who is tied to a firm that mends or is to owe again: it is compared whenever that waits
-    at = now or transactions.now()
+    at = now or context.now()
     mendings = [row[-1] for row in rows if row[-1] is not None and row[0] != "confirm_strike"]
     barred = mendings_barred(actor.id, mendings, at) if mendings else set()
     return [

@@ -46,7 +46,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.life import ANSWERS_NOW
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web import transactions
+from micro_projects.web import context
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
 
 
@@ -102,7 +102,7 @@ def waits_for(subject_id: int, notice: Any) -> bool:
     if notice.kind != "E1":
         return True
     made = award_queries.award(subject_id)
-    return made is not None and firm_queries.suspended_until(made.contractor_id, transactions.now()) is None
+    return made is not None and firm_queries.suspended_until(made.contractor_id, context.now()) is None
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:

@@ -27,10 +27,10 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.web.context import me_or_none
 from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import fill
-from micro_projects.web.transactions import me_or_none
 
 FEW = 5
 """Milestones drawn on the page itself; all of them are on the plan's."""

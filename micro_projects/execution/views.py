@@ -16,7 +16,7 @@ from micro_projects.execution.project import page_queries
 from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 
 @bp.get("/projects/<code>")

@@ -32,9 +32,9 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.refusal import found as there
 from micro_projects.web.access import permit
+from micro_projects.web.context import now as time_now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import act
-from micro_projects.web.transactions import now as time_now
 
 YEARS = 3
 """How many years the first edition of the calendar covers, from this one on."""

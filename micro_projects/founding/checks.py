@@ -8,8 +8,8 @@ from micro_projects.community.people import office_queries
 from micro_projects.community.people.rules import first_day_unheld
 from micro_projects.founding import queries
 from micro_projects.kernel.check_result import Finding
+from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import now
 
 UNFOUNDED = "there is no district yet: run micro-projects found FILE.xlsx, or open /start"
 HOLIDAYS_MISSING = (

@@ -23,9 +23,10 @@ from micro_projects.founding.template import template
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables import LARGEST, read_workbook
+from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import TOLD, told_in
-from micro_projects.web.transactions import act, now
+from micro_projects.web.transactions import act
 
 
 @click.command("found")

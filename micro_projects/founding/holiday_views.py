@@ -22,12 +22,12 @@ from micro_projects.founding.blueprint import bp
 from micro_projects.founding.forms import CalendarFile, Holidays
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import Asked, Shown, asked, fault, shown, told
 from micro_projects.web.preview import SEEN, Unseen, publish
-from micro_projects.web.transactions import me, now
 
 MOST_FAULTS = 100
 """How many bad lines a page shows; the file is refused whole either way."""

@@ -22,11 +22,12 @@ from micro_projects.founding.sheets import COLUMNS, LISTS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables import read_workbook
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import Asked, asked, shown, told
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 _KEPT = "founding"
 _ENTRANCES = frozenset({"front.home", "front.help_page", "people.sign_in", "notices.logs"})

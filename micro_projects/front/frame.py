@@ -9,8 +9,8 @@ from flask import current_app, request
 
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
+from micro_projects.web.context import me_or_none
 from micro_projects.web.i18n.locale import catalogue, language
-from micro_projects.web.transactions import me_or_none
 
 SERVING = frozenset({"worker"})
 """Roles whose own work the counter is, unless held in a grid; everybody else reads how to be helped."""

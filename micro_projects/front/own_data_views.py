@@ -12,11 +12,11 @@ from micro_projects.front import own_data
 from micro_projects.front.blueprint import bp
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.logout_marker import leave_for
-from micro_projects.web.transactions import me, now
 
 
 @bp.get("/account/data")

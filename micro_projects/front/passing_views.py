@@ -10,8 +10,8 @@ from micro_projects.front import passing_on
 from micro_projects.front.blueprint import bp
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.context import now
 from micro_projects.web.pdf.documents import pdf
-from micro_projects.web.transactions import now
 
 
 @bp.get("/pass-on/<kind>/<code>")

@@ -26,7 +26,8 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.station_rules import Posted, Window
-from micro_projects.db.query_cache import built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection

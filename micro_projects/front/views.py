@@ -14,9 +14,9 @@ from micro_projects.front import desks, easy, pages, queries
 from micro_projects.front.blueprint import bp
 from micro_projects.front.frame import SIZE_COOKIE
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.i18n.locale import COOKIE, LOCALES
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import me, me_or_none, now
 
 room = bp
 """The blueprint's name in the first release."""

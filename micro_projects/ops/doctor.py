@@ -17,7 +17,8 @@ from flask import Flask
 from micro_projects import registry
 from micro_projects.community.files import checks as file_checks
 from micro_projects.db import sqlite
-from micro_projects.extensions import db, read_one_moment
+from micro_projects.db.transactions import read_one_moment
+from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.ops import migrations, schema
 from micro_projects.settings import Settings, misspelt

@@ -19,7 +19,10 @@ from sqlalchemy.exc import OperationalError
 from micro_projects import registry
 from micro_projects.db import sqlite
 from micro_projects.db.advisory_locks import ACTS, turn
-from micro_projects.extensions import TRIGGERS, Base, MoneyType, Trigger, UtcDateTime, configure_engine
+from micro_projects.db.engine import configure_engine
+from micro_projects.db.triggers import TRIGGERS, Trigger
+from micro_projects.db.types import MoneyType, UtcDateTime
+from micro_projects.extensions import Base
 from micro_projects.paths import top
 
 FOLDER = top() / "migrations"

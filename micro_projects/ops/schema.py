@@ -9,7 +9,8 @@ from sqlalchemy.engine import Engine
 
 from micro_projects import registry
 from micro_projects.db import sqlite
-from micro_projects.extensions import TRIGGERS, Base
+from micro_projects.db.triggers import TRIGGERS
+from micro_projects.extensions import Base
 from micro_projects.paths import top
 
 MIGRATIONS = top() / "migrations" / "versions"

@@ -26,12 +26,13 @@ from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import taken_back
 from micro_projects.web.optimistic_lock import mark, require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding, me, me_or_none, now
+from micro_projects.web.transactions import act, adding
 
 
 @bp.before_app_request

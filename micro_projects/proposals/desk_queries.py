@@ -12,7 +12,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import built_once, in_or_below, starts_with
+from micro_projects.db.expressions import in_or_below, starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -34,8 +34,8 @@ from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me_or_none, now
 from micro_projects.web.optimistic_lock import shows
-from micro_projects.web.transactions import me_or_none, now
 
 WORDS = {
     "kinds": KINDS,

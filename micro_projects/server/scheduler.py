@@ -34,7 +34,8 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.jobs import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.transactions import CLOCK_LEAPT, act, leapt, now
+from micro_projects.web.context import now
+from micro_projects.web.transactions import CLOCK_LEAPT, act, leapt
 
 log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000

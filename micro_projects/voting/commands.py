@@ -17,7 +17,7 @@ from micro_projects.voting.opening import import_actions, import_chain, recounti
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.web.access import permit
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 UNREADABLE, REFUSED = 2, 1
 

@@ -38,7 +38,7 @@ from micro_projects.voting.rounds import enrolment, pages, queries, rules, void_
 from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
-from micro_projects.web import transactions
+from micro_projects.web import context
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import AgendaDue, say
 
@@ -217,13 +217,13 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
 
 def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     """As `now`, why it is not voted on again, or not yet."""
-    if proposal.state == "on_ballot" and (until := roll_until(round_)) and transactions.now() < until:
+    if proposal.state == "on_ballot" and (until := roll_until(round_)) and context.now() < until:
         return {
             "now": _(
                 "上一轮因名册有错作废；%(until)s前改正名册，之后重新交付表决。", until=last_minute(until)
             )
         }
-    if proposal.state == "on_ballot" and (until := review_until(round_, transactions.now())):
+    if proposal.state == "on_ballot" and (until := review_until(round_, context.now())):
         return {"now": _("上一轮作废，%(why)s", why=pages.waits_for_review(until))}
     if proposal.state != "not_funded":
         return {}
@@ -238,7 +238,7 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
 def _to_vote(round_: Round) -> dict[str, str]:
     """As `now`, from when or until when residents vote on it; empty when they do not."""
     if round_.resolve_by == "residents" and round_.state == "frozen":
-        if round_.keepers and transactions.now() >= round_.opens_at:
+        if round_.keepers and context.now() >= round_.opens_at:
             return {"now": _("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。")}
         return {"now": _("已列入居民投票，%(opens)s开始投票。", opens=moment(round_.opens_at))}
     if round_.resolve_by == "residents" and round_.state == "open":

@@ -20,12 +20,12 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.pdf import documents
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/c/<place>/<int:year>/rounds")

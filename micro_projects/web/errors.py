@@ -16,11 +16,12 @@ from werkzeug.exceptions import HTTPException
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web.concurrency_limit import AGAIN_SECONDS
+from micro_projects.web.context import now
 from micro_projects.web.formatting import day, last_minute, moment
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.idempotency import DONE_BEFORE, SentBefore, was_done, was_left, where_it_led
 from micro_projects.web.security import came_from, pressed_here
-from micro_projects.web.transactions import ACTED, now
+from micro_projects.web.transactions import ACTED
 
 NOT_FOUND = Refusal(
     "not_found", N_("没有这个页面，或者它不对外公开。"), N_("请检查网址，或从首页、搜索重新查找。"), 404

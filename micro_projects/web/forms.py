@@ -25,9 +25,9 @@ from micro_projects.kernel.clock import YEARS as YEARS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import formatting
+from micro_projects.web.context import now
 from micro_projects.web.errors import line
 from micro_projects.web.i18n.locale import LOCALES, catalogue, language
-from micro_projects.web.transactions import now
 
 YEARS_AHEAD = {datetime: 1, date: 6}
 """An appointment or a term that lies further is a wrong year, for which everybody would wait."""

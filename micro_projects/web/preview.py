@@ -22,10 +22,11 @@ from itsdangerous import BadSignature, URLSafeTimedSerializer
 from micro_projects.kernel import canonical, pii, text
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused
+from micro_projects.web.context import me_or_none
 from micro_projects.web.i18n.messages import Sentence
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE
 from micro_projects.web.security import referring_path, same_site
-from micro_projects.web.transactions import act, me_or_none
+from micro_projects.web.transactions import act
 
 SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
 """Fields of the page that shows: the digest, the button that goes back, the page one came from."""

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime, timedelta
-from typing import Any
 
 from flask import Flask, current_app, has_request_context, request
-from flask_login import current_user
 
-from micro_projects.extensions import db, write_transaction
-from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.clock import Clock, real_time
+from micro_projects.db.transactions import write_transaction
+from micro_projects.extensions import db
 from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web.context import now
 from micro_projects.web.idempotency import PAGE, WORDS, require_new
 
 CLOCK_LEAPT = Refusal(
@@ -26,18 +24,6 @@ CLOCK_LEAPT = Refusal(
 
 ACTED = "micro_projects.acted"
 """In a request's environment: something that it asked for is written."""
-_user: Callable[[], Any] = current_user._get_current_object  # the proxy looks for them at each attribute
-
-
-def now() -> datetime:
-    """What time it is, for pages. An act gets its own from `act()`."""
-    clock: Clock = current_app.extensions["clock"]
-    return clock.now()
-
-
-def real_now() -> datetime:
-    """What time it is for a phone or a witness: they know nothing of a demo's days."""
-    return real_time(current_app.extensions["clock"])
 
 
 @contextmanager
@@ -88,15 +74,3 @@ def may_be_written(error: BaseException) -> bool:
     """Whether something that a request asked for is, or may be, in the database although it ended in `error`."""
     unanswered = getattr(getattr(error, "orig", None), "unanswered", False)
     return unanswered or (has_request_context() and ACTED in request.environ)
-
-
-def me() -> Actor:
-    """The signed-in person. Call only behind `allow`."""
-    actor: Actor = current_user.actor
-    return actor
-
-
-def me_or_none() -> Actor | None:
-    """The signed-in person, if somebody is."""
-    user = _user()
-    return user.actor if user.is_authenticated else None

@@ -9,7 +9,7 @@ from sqlalchemy import NullPool, text
 from sqlalchemy.exc import OperationalError
 
 from micro_projects.db.advisory_locks import CLOCK, SIGNER, long_turn_if_free, turn, turn_if_free
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 
 LOSE = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objid = :whose"
 SILENT = """SELECT state_change FROM pg_stat_activity JOIN pg_locks USING (pid)

@@ -15,7 +15,7 @@ from flask import Flask
 from micro_projects.extensions import db
 from micro_projects.server import scheduler
 from micro_projects.supervision.audits.flags.queries import same_origin
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 from support.statements import counted
 
 pytestmark = pytest.mark.integration

@@ -15,13 +15,13 @@ from micro_projects.community.files import actions as files
 from micro_projects.community.files import checks as file_checks
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files import storage
+from micro_projects.db.transactions import read_one_moment
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.signing import checks as signing_checks
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.extensions import read_one_moment
 from micro_projects.kernel.tlog import note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.ops import doctor

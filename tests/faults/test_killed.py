@@ -21,8 +21,9 @@ from micro_projects.app import create_app
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
+from micro_projects.db.engine import create_engine
 from micro_projects.demo.visitor import Visitor
-from micro_projects.extensions import create_engine, db
+from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import doctor

@@ -19,10 +19,11 @@ from micro_projects.app import create_app
 from micro_projects.cli.main import cli
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.db import sqlite
+from micro_projects.db.engine import create_engine
 from micro_projects.demo.filling import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.extensions import create_engine, db
+from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.refusal import Refused

@@ -27,7 +27,8 @@ from micro_projects.founding.reading import ENDED
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import read_workbook
-from micro_projects.web.transactions import act, now
+from micro_projects.web.context import now
+from micro_projects.web.transactions import act
 from support.client import Client
 from support.first_day import NOTICE, PLACES, TERM, council, identity, office_workbook, staff, workbook
 

@@ -16,7 +16,8 @@ from micro_projects.execution.funds import checks as fund_checks
 from micro_projects.extensions import db
 from micro_projects.voting import checks as voting_checks
 from micro_projects.voting.paper import checks as paper_checks
-from micro_projects.web.transactions import act, now
+from micro_projects.web.context import now
+from micro_projects.web.transactions import act
 from support import examined, papers
 from support.voting import Story
 

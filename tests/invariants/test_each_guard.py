@@ -17,7 +17,9 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects import registry
-from micro_projects.extensions import MACHINES, TRIGGERS, Base, Trigger, create_engine
+from micro_projects.db.engine import create_engine
+from micro_projects.db.triggers import MACHINES, TRIGGERS, Trigger
+from micro_projects.extensions import Base
 from support.databases import Databases
 from support.lawful import DAYS, Row, checks, insert, like, row
 

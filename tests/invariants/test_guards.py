@@ -9,7 +9,8 @@ import sqlalchemy as sa
 from flask import Flask
 from sqlalchemy.exc import DatabaseError
 
-from micro_projects.extensions import TRIGGERS, db
+from micro_projects.db.triggers import TRIGGERS
+from micro_projects.extensions import db
 
 pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.each_database, pytest.mark.database_specific]
 

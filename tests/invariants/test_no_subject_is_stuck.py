@@ -6,7 +6,7 @@ import pytest
 from flask import Flask
 
 from micro_projects import registry
-from micro_projects.extensions import MACHINES
+from micro_projects.db.triggers import MACHINES
 from micro_projects.kernel.state_machine import CLOCK, Machine
 from micro_projects.web.access import TABLE
 from support.code import ROOT
@@ -356,7 +356,8 @@ def test_each_step_is_taken_somewhere(kind: str) -> None:
     code = "\n".join(
         path.read_text()
         for path in sorted((ROOT / "micro_projects").rglob("*.py"))
-        if path.stem not in ("machine", "state_machine", "rules", "life", "objection_rules", "checks", "access")
+        if path.stem
+        not in ("machine", "state_machine", "rules", "life", "objection_rules", "checks", "access")
     )
     for act in {step.act for step in EVERY[kind].steps}:
         assert f'"{act}"' in code, act

@@ -14,8 +14,9 @@ from micro_projects.neighbourhood.mediation import actions as mediation
 from micro_projects.neighbourhood.mediation import legal_actions as legal
 from micro_projects.neighbourhood.mediation import queries as cases
 from micro_projects.neighbourhood.mediation import talking_actions as talking
+from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act, now
+from micro_projects.web.transactions import act
 
 PARTY, OTHER, MEDIATOR, COUNSEL = "resident41", "resident45", "moderator2", "worker3"
 SECRETS = ("楼上半夜拖椅子", "孩子小爱跑", "房东不退押金")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import sqlalchemy as sa
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from micro_projects.ops import migrations
 from support.old_rows import AT, old_rows
 

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 import sqlalchemy as sa
 
-from micro_projects.extensions import create_engine, db
+from micro_projects.db.engine import create_engine
+from micro_projects.extensions import db
 from micro_projects.ops import migrations
 from support.old_rows import AT, OldRows, old_rows
 

@@ -7,8 +7,10 @@ import shutil
 import pytest
 from sqlalchemy import NullPool, inspect
 
+from micro_projects.db.engine import create_engine
+from micro_projects.db.triggers import TRIGGERS
 from micro_projects.demo.filling import forget
-from micro_projects.extensions import TRIGGERS, Base, create_engine
+from micro_projects.extensions import Base
 from micro_projects.ops import migrations
 from micro_projects.ops.schema import is_newest
 

@@ -10,6 +10,7 @@ import sqlalchemy as sa
 
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
+from micro_projects.db.triggers import TRIGGERS
 from micro_projects.disclosure.facts.own_parts import whole_facts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
@@ -19,7 +20,7 @@ from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import queries as heads
-from micro_projects.extensions import TRIGGERS, db
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused

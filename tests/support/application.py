@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Any
 from micro_projects import app as made
 from micro_projects import registry
 from micro_projects.community.people.vault import Vault
-from micro_projects.extensions import create_engine, db
+from micro_projects.db.engine import create_engine
+from micro_projects.extensions import db
 from micro_projects.settings import Settings
 from support import engines
 

@@ -15,7 +15,7 @@ def watch() -> None:
     from micro_projects.extensions import db
     from micro_projects.kernel.jobs import Due, Job
     from micro_projects.server import scheduler
-    from micro_projects.web.transactions import now
+    from micro_projects.web.context import now
 
     asked, awake = itertools.count(), scheduler.awake
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import sqlalchemy as sa
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from support import year
 from support.databases import Databases
 from support.staging import continued, staged

@@ -17,7 +17,7 @@ from pathlib import Path
 from psycopg import sql
 from sqlalchemy import NullPool
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from support import postgres, rundir, warm
 
 KINDS = ("sqlite", "postgres")

@@ -9,7 +9,7 @@ from flask import Flask
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.server import scheduler
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 
 def job_of(name: str) -> Job:

@@ -85,7 +85,8 @@ def _what_a_smooth_year_lacks(stage: Stage, going: list[str]) -> None:
     from micro_projects.proposals.proposal import actions
     from micro_projects.proposals.proposal import queries as proposals
     from micro_projects.proposals.proposal.rules import Text
-    from micro_projects.web.transactions import act, now
+    from micro_projects.web.context import now
+    from micro_projects.web.transactions import act
 
     at, words = now(), Text("楼道扶手", "台阶陡。", "装扶手。", "3 栋", "住户", "works", Money.yuan(9_000))
     resident = again().actor("resident30", at)

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 
 NAMES = "SELECT public_name FROM person"
 

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy import NullPool
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from support.databases import Databases
 from support.staging import staged
 

@@ -16,7 +16,7 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from support.databases import Databases
 from support.staging import continued
 

@@ -11,7 +11,8 @@ from click.testing import Result
 from flask import Flask
 from sqlalchemy import text
 
-from micro_projects.extensions import TRIGGERS, db
+from micro_projects.db.triggers import TRIGGERS
+from micro_projects.extensions import db
 from micro_projects.voting.commands import round_group
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.rounds import queries

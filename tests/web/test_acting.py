@@ -10,7 +10,8 @@ from flask import Flask
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import Person
 from micro_projects.db import sqlite
-from micro_projects.extensions import db, once_written
+from micro_projects.db.transactions import once_written
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import act
 

@@ -11,8 +11,10 @@ from types import FunctionType
 import pytest
 from sqlalchemy import literal, select
 
-from micro_projects.db.query_cache import another, built_once, in_or_below, starts_with
-from micro_projects.extensions import UtcDateTime, db
+from micro_projects.db.expressions import in_or_below, starts_with
+from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.types import UtcDateTime
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
 from micro_projects.proposals.proposal.models import Proposal
 

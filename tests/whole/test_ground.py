@@ -5,7 +5,7 @@ import socket
 import pytest
 from sqlalchemy import text
 
-from micro_projects.extensions import create_engine
+from micro_projects.db.engine import create_engine
 from support.databases import Databases
 from support.pages import faults
 

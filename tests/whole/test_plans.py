@@ -49,7 +49,7 @@ from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.results import noticed
 from micro_projects.voting.rounds import casting_queries, households
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 ALL_OF_IT = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"

@@ -13,7 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server import scheduler
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 from support.founded import PASSWORD
 from support.statements import VISITOR, counted
 

@@ -15,10 +15,11 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/delivery/<place>")

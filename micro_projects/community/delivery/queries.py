@@ -26,7 +26,8 @@ from micro_projects.community.people.models import (
     RollEntry,
 )
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 
 CODE = "code"

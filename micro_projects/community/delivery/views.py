@@ -15,9 +15,9 @@ from micro_projects.community.delivery.forms import Choose
 from micro_projects.community.letters.rules import WEIGHTS
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me, now
 
 LOOK_BACK = timedelta(days=30)
 MOST = 100

@@ -9,7 +9,8 @@ from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.preparing import Prepared, discard, prepare, taken
 from micro_projects.community.journal import actions as journal
-from micro_projects.extensions import db, once_written
+from micro_projects.db.transactions import once_written
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject

@@ -6,7 +6,8 @@ import hashlib
 from collections.abc import Iterator
 
 from micro_projects.community.files import queries, rules, storage
-from micro_projects.extensions import db, read_one_moment
+from micro_projects.db.transactions import read_one_moment
+from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 
 

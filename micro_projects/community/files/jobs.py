@@ -15,7 +15,7 @@ from flask import current_app
 
 from micro_projects.community.files import queries, storage
 from micro_projects.community.journal import queries as journal
-from micro_projects.extensions import once_written
+from micro_projects.db.transactions import once_written
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.web.formatting import ZONE
 

@@ -11,7 +11,7 @@ from micro_projects.community.files.blueprint import bp
 from micro_projects.community.files.models import File
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me_or_none
+from micro_projects.web.context import me_or_none
 
 POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
 BRIEFLY = "private, max-age=600"

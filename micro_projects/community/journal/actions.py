@@ -14,7 +14,7 @@ from sqlalchemy.orm import attributes
 from micro_projects.community.journal.belonging import belongs
 from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
 from micro_projects.db import bulk
-from micro_projects.db.query_cache import insert_few
+from micro_projects.db.bulk import insert_few
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor

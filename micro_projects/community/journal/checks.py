@@ -9,7 +9,8 @@ from itertools import pairwise
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.extensions import MACHINES, Base, db
+from micro_projects.db.triggers import MACHINES
+from micro_projects.extensions import Base, db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.state_machine import CLOCK, Machine

@@ -5,7 +5,9 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, declared_attr, mapped_column, relationship
 
-from micro_projects.extensions import Base, append_only, index_of_given, index_where, never_deleted
+from micro_projects.db.indexes import index_of_given, index_where
+from micro_projects.db.triggers import append_only, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.kernel.subject import Subject
 
 

@@ -12,7 +12,7 @@ from typing import Any, Self
 
 from sqlalchemy import BindParameter, ColumnElement, Date, Exists, Select, bindparam, literal_column
 
-from micro_projects.extensions import UtcDateTime
+from micro_projects.db.types import UtcDateTime
 from micro_projects.web.formatting import ZONE
 
 

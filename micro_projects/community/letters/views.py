@@ -13,11 +13,12 @@ from micro_projects.community.letters.blueprint import bp
 from micro_projects.kernel.hooks import calls
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.converters import whole
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import fill
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.get("/letters")

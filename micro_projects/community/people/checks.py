@@ -15,7 +15,8 @@ from micro_projects.community.people import joining_actions as joining
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.extensions import MACHINES, db
+from micro_projects.db.triggers import MACHINES
+from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
 from micro_projects.settings import WrongSetting

@@ -36,9 +36,10 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables.rows import Fault
+from micro_projects.web.context import now
 from micro_projects.web.import_feedback import TOLD, note, told_in
 from micro_projects.web.import_feedback import fault as said
-from micro_projects.web.transactions import act, now
+from micro_projects.web.transactions import act
 
 MOST_SLIPS = 2_000
 """In the file of ``people slips``, which is typeset in memory."""

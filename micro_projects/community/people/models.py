@@ -6,7 +6,8 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, never_deleted
+from micro_projects.db.triggers import never_deleted
+from micro_projects.extensions import Base
 
 
 class Person(Base):

@@ -45,7 +45,8 @@ from micro_projects.community.people.term_queries import terms_in as terms_in
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import another, as_text, built_once
-from micro_projects.extensions import db, read_alone
+from micro_projects.db.transactions import read_alone
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found

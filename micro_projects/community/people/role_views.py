@@ -25,10 +25,11 @@ from micro_projects.kernel.text import told_apart
 from micro_projects.tables import kinds
 from micro_projects.tables.columns import Written, Wrong
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 LEAST_DIGITS = 5
 """Any document's number has so many; an account mistyped has fewer, makes nobody new and is not kept."""

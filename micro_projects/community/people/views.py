@@ -16,9 +16,10 @@ from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.logout_marker import leave_for
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/sign-in")

@@ -5,7 +5,8 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.extensions import Base
 
 LEVELS = ("district", "subdistrict", "community", "grid")
 

@@ -17,7 +17,8 @@ from micro_projects.community.places.calendar_file import Day, Standing
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.community.places.naming import Key
-from micro_projects.db.query_cache import another, built_once, in_or_below, starts_with
+from micro_projects.db.expressions import in_or_below, starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, found, require
 from micro_projects.kernel.text import told_apart

@@ -12,10 +12,10 @@ from micro_projects.community.places.forms import ImportMap
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/c/<place>/map")

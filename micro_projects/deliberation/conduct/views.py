@@ -30,11 +30,12 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import Within, handle_form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 # -- reporting -------------------------------------------------------------------------------------------
 

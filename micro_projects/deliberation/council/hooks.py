@@ -27,8 +27,8 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
+from micro_projects.web.context import now as door_now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import now as door_now
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:

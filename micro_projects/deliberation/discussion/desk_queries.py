@@ -10,7 +10,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar, due_after
 from micro_projects.cycles import queries as cycles
-from micro_projects.db.query_cache import fixed, in_or_below
+from micro_projects.db.expressions import fixed, in_or_below
 from micro_projects.deliberation.discussion import due_queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries

@@ -8,7 +8,7 @@ from sqlalchemy import Select, exists, func, or_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import fixed
+from micro_projects.db.expressions import fixed
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db

@@ -5,7 +5,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard, index_where, never_deleted
+from micro_projects.db.indexes import index_where
+from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.models import HasText
 
 

@@ -11,7 +11,8 @@ from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal,
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.query_cache import built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.models import Merge, MergePart

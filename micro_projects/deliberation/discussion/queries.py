@@ -9,7 +9,7 @@ from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import fixed
+from micro_projects.db.expressions import fixed
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.extensions import db

@@ -12,10 +12,10 @@ from micro_projects.deliberation.discussion import actions, queries, rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AgendaForm
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/c/<place>/<int:year>/agenda-opinion")

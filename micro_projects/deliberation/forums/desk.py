@@ -8,7 +8,8 @@ from sqlalchemy import ColumnElement, Executable, exists, select
 from sqlalchemy.orm import contains_eager
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.deliberation.forums.rules import RESPONSIBLE
 from micro_projects.extensions import db

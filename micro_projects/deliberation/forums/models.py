@@ -6,9 +6,10 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.deliberation.forums import rules
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class Forum(IsSubject, HasState, Base):

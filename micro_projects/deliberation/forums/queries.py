@@ -13,7 +13,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.query_cache import another, built_once, fixed, starts_with
+from micro_projects.db.expressions import fixed, starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.forums.models import (
     Forum,
     ForumCell,

@@ -22,6 +22,7 @@ from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.text import prose
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
@@ -29,7 +30,7 @@ from micro_projects.web.formatting import moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding, me, now
+from micro_projects.web.transactions import act, adding
 
 
 @bp.get("/forums/<code>/run")

@@ -18,11 +18,12 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 MOST_SKIPPED = 60
 

@@ -10,9 +10,11 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.db.indexes import by_thousands
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.deliberation.viewpoints.arguments import models as argument_models
 from micro_projects.deliberation.viewpoints.rules import MACHINE
-from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 __all__ = ["argument_models"]
 

@@ -21,10 +21,11 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import adding, me, me_or_none, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/c/<place>/conversations")

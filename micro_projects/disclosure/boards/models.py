@@ -5,8 +5,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.triggers import guard, never_deleted
 from micro_projects.disclosure.boards.rules import WHAT
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.extensions import Base
 
 _WHAT = ", ".join(f"'{what}'" for what in WHAT)
 

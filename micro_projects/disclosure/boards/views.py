@@ -19,11 +19,11 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import showing
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import mark, require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me
 
 
 @bp.get("/notices/<code>/down")

@@ -14,6 +14,8 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.indexes import by_thousands, index_of_given
+from micro_projects.db.triggers import add_trigger, append_only, guard, never_deleted
 from micro_projects.disclosure.boards import models as down_models
 from micro_projects.disclosure.objections import models as objection_models
 from micro_projects.disclosure.periods import models as extension_models
@@ -21,15 +23,7 @@ from micro_projects.disclosure.periods import uptime_models
 from micro_projects.disclosure.redactions.models import Redaction  # noqa: F401
 from micro_projects.disclosure.sheets import models as sheet_models
 from micro_projects.disclosure.signing import models as log_models
-from micro_projects.extensions import (
-    Base,
-    add_trigger,
-    append_only,
-    by_thousands,
-    guard,
-    index_of_given,
-    never_deleted,
-)
+from micro_projects.extensions import Base
 
 __all__ = [
     "down_models",

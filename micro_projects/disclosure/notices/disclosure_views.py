@@ -18,8 +18,8 @@ from micro_projects.disclosure.redactions import views as redaction_views
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me_or_none, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.transactions import me_or_none, now
 
 __all__ = ["redaction_views"]  # what may be withheld of it
 

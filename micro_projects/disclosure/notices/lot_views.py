@@ -17,9 +17,9 @@ from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me, me_or_none, now
 
 PURPOSES = lots.PURPOSES
 SHOWN = 100

@@ -19,7 +19,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
-from micro_projects.db.query_cache import starts_with
+from micro_projects.db.expressions import starts_with
 from micro_projects.disclosure.log import lots, notifications
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice

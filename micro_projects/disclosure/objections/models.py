@@ -6,8 +6,9 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Unique
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.disclosure.objections.rules import MACHINE, OPEN
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 OPEN_STATES = OPEN
 _OPEN = ", ".join(f"'{state}'" for state in OPEN)

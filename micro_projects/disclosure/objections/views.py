@@ -31,12 +31,13 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines, words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding, me, me_or_none, now, pressed
+from micro_projects.web.transactions import act, adding, pressed
 
 PROCEDURE = "procedure"
 ONLY_ONE = 3

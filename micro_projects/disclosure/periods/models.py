@@ -5,8 +5,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.triggers import append_only, guard
 from micro_projects.disclosure.periods.rules import REASONS
-from micro_projects.extensions import Base, append_only, guard
+from micro_projects.extensions import Base
 
 _REASONS = ", ".join(f"'{reason}'" for reason in REASONS)
 _ONCE = text("reason NOT IN ('outage', 'calendar')")

@@ -11,7 +11,9 @@ from sqlalchemy import ColumnElement, Select, Text, cast, exists, func, select, 
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import CalendarVersion
-from micro_projects.db.query_cache import built_once, few_after
+from micro_projects.db.expressions import few_after
+from micro_projects.db.query_cache import built_once
+from micro_projects.db.types import UtcDateTime
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards import rules as down_rules
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
@@ -19,7 +21,7 @@ from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.periods.uptime_queries import current_outage
-from micro_projects.extensions import UtcDateTime, db
+from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 
 

@@ -12,7 +12,7 @@ from micro_projects.disclosure.periods import rules as extension_rules
 from micro_projects.disclosure.periods import uptime_queries
 from micro_projects.disclosure.periods.actions import WHY
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 
 @bp.get("/uptime")

@@ -6,8 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.disclosure.redactions.rules import MACHINE
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class Redaction(HasState, Base):

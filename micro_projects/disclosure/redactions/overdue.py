@@ -13,7 +13,7 @@ from micro_projects.community.journal.models import DueWork
 from micro_projects.community.letters.actions import send
 from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
-from micro_projects.db.query_cache import fixed
+from micro_projects.db.expressions import fixed
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.redactions import queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal

@@ -12,7 +12,8 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import open_to_all
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import built_once, fixed, in_or_below
+from micro_projects.db.expressions import fixed, in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal, RedactionPart

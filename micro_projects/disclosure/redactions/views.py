@@ -23,11 +23,12 @@ from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import moment
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import act, me, me_or_none, now, pressed
+from micro_projects.web.transactions import act, pressed
 
 EXCERPT = 60
 

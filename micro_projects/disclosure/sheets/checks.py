@@ -13,7 +13,7 @@ from micro_projects.disclosure.sheets.models import FORMS, NoticeSheet
 from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 SHEETS = "12 disclosed"
 SOON = timedelta(minutes=10)

@@ -19,8 +19,9 @@ from micro_projects.disclosure.sheets.models import FORMS
 from micro_projects.disclosure.sheets.queries import Signed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.context import now
 from micro_projects.web.pdf.render import on_one_side, typeset
-from micro_projects.web.transactions import act, now
+from micro_projects.web.transactions import act
 
 log = logging.getLogger(__name__)
 MOST = 20

@@ -13,7 +13,8 @@ from micro_projects.disclosure.signing import refusals
 from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.kernel.refusal import N_, Refusal, Refused, found, require
 from micro_projects.kernel.tlog import merkle, note
-from micro_projects.web.transactions import act, real_now
+from micro_projects.web.context import real_now
+from micro_projects.web.transactions import act
 
 SECONDS = 20
 NO_ANSWER = Refusal(

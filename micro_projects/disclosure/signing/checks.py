@@ -11,16 +11,17 @@ from typing import Any
 from flask import current_app
 from sqlalchemy import func, select
 
+from micro_projects.db.transactions import read_one_moment
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature
-from micro_projects.extensions import db, read_one_moment
+from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import cosignature, merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 SIGNED = "10 signed"
 

@@ -5,7 +5,8 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.extensions import Base
 
 ALARMS = ("fork", "shrunk", "key", "memory", "entries")
 """Why nothing is signed: another tree, a shorter one; no private key, no memory of what was signed; entries

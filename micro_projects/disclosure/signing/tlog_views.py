@@ -19,9 +19,10 @@ from micro_projects.disclosure.signing.models import LogCheckpoint
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.tlog import merkle, note, tiles
 from micro_projects.web.access import allow
+from micro_projects.web.context import real_now
 from micro_projects.web.converters import whole
 from micro_projects.web.request_filters import skip_form_parsing
-from micro_projects.web.transactions import act, real_now
+from micro_projects.web.transactions import act
 
 FOR_EVER = "public, max-age=31536000, immutable"
 FRESH = "public, no-cache"

@@ -18,9 +18,10 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding, me
+from micro_projects.web.transactions import adding
 
 
 @bp.post("/projects/<code>/impressions")

@@ -35,10 +35,10 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/projects/<code>/acceptance")

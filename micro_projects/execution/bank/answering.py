@@ -12,10 +12,10 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import me
 
 
 def mine(code: str, name: str) -> Place:

@@ -12,7 +12,8 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
-from micro_projects.db.query_cache import built_once, fixed, in_or_below, starts_with
+from micro_projects.db.expressions import fixed, in_or_below, starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.accounts.queries import counts, last_entered, working
 from micro_projects.execution.bank.models import (
     BankLine,

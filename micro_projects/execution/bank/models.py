@@ -10,10 +10,12 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.indexes import index_of_given
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.execution.bank.rules import ORDER, PAYEE_ACCOUNT
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankRule, BankStatement
 from micro_projects.execution.funds.strikes.models import unstruck
-from micro_projects.extensions import Base, append_only, guard, index_of_given, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

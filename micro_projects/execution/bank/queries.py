@@ -14,7 +14,8 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
-from micro_projects.db.query_cache import another, built_once, fixed, in_or_below, starts_with
+from micro_projects.db.expressions import fixed, in_or_below, starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.bank.accounts.queries import usable, working
 from micro_projects.execution.bank.models import (
     BankMatch,

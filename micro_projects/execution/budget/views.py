@@ -18,9 +18,9 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import answer
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me
 
 
 @bp.route("/c/<place>/<int:year>/money/codes", methods=["GET", "POST"])

@@ -5,9 +5,10 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.triggers import guard, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.settlement.models import reason_withheld
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.extensions import Base
 
 
 class Pause(Base):

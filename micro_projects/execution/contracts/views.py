@@ -23,10 +23,10 @@ from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import found, require
 from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
 from micro_projects.web.pdf import documents
-from micro_projects.web.transactions import me, now
 
 FARTHEST = timedelta(days=5 * 366)
 """A contract's day beyond that is a wrong year, by which no work would ever be late."""

@@ -32,9 +32,9 @@ from micro_projects.execution.settlement.page import account_of, standing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])

@@ -6,10 +6,11 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import SUSPENSION
 from micro_projects.execution.settlement.models import reason_withheld
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class Contractor(Base):

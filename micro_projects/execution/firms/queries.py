@@ -9,7 +9,8 @@ from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
-from micro_projects.db.query_cache import built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.firms.models import SpeakerChange
 from micro_projects.execution.project.models import (

@@ -15,10 +15,11 @@ from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.forms import NameSpeaker
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines, words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 @bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])

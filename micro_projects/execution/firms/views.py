@@ -18,9 +18,9 @@ from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel import text
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.route("/contractor", methods=["GET", "POST"])

@@ -8,13 +8,14 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.triggers import add_trigger, append_only, guard, never_deleted
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.execution.funds.strikes.models import Strike
 from micro_projects.execution.funds.top_ups.models import TopUp
-from micro_projects.extensions import Base, add_trigger, append_only, guard, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

@@ -19,7 +19,7 @@ from micro_projects.execution.funds.statement.words import picture, where
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
 from micro_projects.web import formatting, paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.transactions import me_or_none
+from micro_projects.web.context import me_or_none
 
 NEWEST = 5
 """How many postings the first page shows; all of them have a page of their own."""

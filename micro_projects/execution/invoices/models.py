@@ -6,7 +6,8 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard
+from micro_projects.db.triggers import append_only, guard
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

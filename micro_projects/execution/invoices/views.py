@@ -16,7 +16,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import answer
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])

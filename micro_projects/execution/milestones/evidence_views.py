@@ -17,10 +17,11 @@ from micro_projects.execution.project.answering import answer, require_theirs
 from micro_projects.execution.project.forms import Deliver, EvidenceForm
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import taken_back
-from micro_projects.web.transactions import act, adding, me
+from micro_projects.web.transactions import act, adding
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/deliver", methods=["GET", "POST"])

@@ -5,7 +5,8 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.extensions import Base
 
 
 class EvidenceFile(Base):

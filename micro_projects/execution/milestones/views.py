@@ -27,9 +27,9 @@ from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import words
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, now
 
 
 @bp.get("/projects/<code>/plan")

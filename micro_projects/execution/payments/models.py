@@ -6,10 +6,12 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, fal
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.indexes import index_of_given
+from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import PAYMENT, VARIATION
-from micro_projects.extensions import Base, guard, index_of_given, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

@@ -17,7 +17,7 @@ from micro_projects.execution.project.answering import answer, as_shown
 from micro_projects.execution.project.forms import Confirm, Reason, Reverse
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 
 @bp.route("/projects/<code>/payments/<int:number>/reverse", methods=["GET", "POST"])

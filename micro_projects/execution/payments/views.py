@@ -37,10 +37,10 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/projects/<code>/payments")

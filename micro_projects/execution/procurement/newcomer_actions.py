@@ -12,7 +12,8 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
-from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.project.models import Award, BidderTie, Procurement, Quotation, Wait

@@ -32,11 +32,12 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.withheld import told_text
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import BACK, SEEN
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/projects/<code>/procurement")

@@ -16,12 +16,12 @@ from micro_projects.execution.project.models import Project, Reversal, Terminati
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import NOT_ALLOWED, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me
 
 _OF_ITS_FIRM = {"deliver", "request_acceptance", "mend_item", "reply_account", "say_its_side"}
 _OF_ITS_SUPERVISORS = {"inspect", "cosign"}

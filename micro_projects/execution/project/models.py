@@ -6,6 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.execution.acceptance.models import (
     Acceptance,
@@ -31,7 +32,7 @@ from micro_projects.execution.settlement.models import (
     SettlementPoint,
     Termination,
 )
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

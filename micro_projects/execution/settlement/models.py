@@ -7,9 +7,10 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Unique
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT, FAULTS, POINTS
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
 
 

@@ -20,9 +20,9 @@ from micro_projects.execution.settlement import reply_actions as actions
 from micro_projects.execution.settlement.page import account_of
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.forms import between
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/projects/<code>/account")

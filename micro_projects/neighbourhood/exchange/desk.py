@@ -7,13 +7,13 @@ from typing import Any
 from sqlalchemy import Select, and_, bindparam, func, literal, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import in_or_below
+from micro_projects.db.expressions import in_or_below
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 from micro_projects.neighbourhood.exchange.need_actions import STAFF
 from micro_projects.neighbourhood.exchange.queries import time_to_propose
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 LINES = {
     "sign": (N_("看共建协议，签或者不签：%(title)s"), "neighbourhood.partner", "code"),

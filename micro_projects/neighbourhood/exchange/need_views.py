@@ -19,11 +19,12 @@ from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import taken_back
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import adding, me, me_or_none, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/c/<place>/needs/new")

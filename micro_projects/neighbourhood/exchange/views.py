@@ -16,12 +16,13 @@ from micro_projects.neighbourhood.exchange import actions, forms, queries, rules
 from micro_projects.neighbourhood.exchange.models import Partner
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.idempotency import taken_back
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import adding, me, me_or_none, now
+from micro_projects.web.transactions import adding
 
 OVER = ("confirmed", "silent", "proposed")
 

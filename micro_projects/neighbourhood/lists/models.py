@@ -5,7 +5,8 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard
+from micro_projects.db.triggers import append_only, guard
+from micro_projects.extensions import Base
 from micro_projects.neighbourhood.lists.rules import KINDS, LEVELS, RATINGS
 
 

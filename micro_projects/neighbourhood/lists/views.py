@@ -19,12 +19,12 @@ from micro_projects.neighbourhood.lists import actions, queries, rules, table
 from micro_projects.neighbourhood.lists.forms import ListFile, Rating
 from micro_projects.neighbourhood.lists.table import TABLES, Entry
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.import_feedback import Asked, Shown, asked, fault, shown, told
 from micro_projects.web.preview import SEEN, Unseen, publish
-from micro_projects.web.transactions import me, me_or_none
 
 MOST_FAULTS = 100
 KIND = "<any(duties, services):kind>"

@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import Select, case, literal, select
 
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import in_or_below
+from micro_projects.db.expressions import in_or_below
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.mediation import rules, sealing

@@ -15,9 +15,10 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.mediation import forms, legal_actions, queries, sealing
 from micro_projects.neighbourhood.mediation.views import secret_page
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding, me, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/c/<place>/legal/new")

@@ -6,7 +6,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.extensions import Base, append_only, never_deleted, only_steps
+from micro_projects.db.triggers import append_only, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.neighbourhood.mediation.rules import KINDS, MACHINE
 
 _KINDS = f"kind IN ({', '.join(repr(key) for key in KINDS)})"

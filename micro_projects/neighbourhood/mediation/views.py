@@ -21,11 +21,12 @@ from micro_projects.neighbourhood.mediation import talking_actions as talking
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import adding, me, now
+from micro_projects.web.transactions import adding
 
 
 def secret_page(template: str, **facts: Any) -> Any:

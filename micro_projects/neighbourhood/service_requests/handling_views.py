@@ -15,11 +15,12 @@ from micro_projects.neighbourhood.service_requests.forms import Answer, Join, Re
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.pages import matter_page
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, now, pressed
+from micro_projects.web.transactions import act, pressed
 
 
 @bp.post("/matters/<code>/answer")

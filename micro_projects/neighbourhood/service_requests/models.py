@@ -7,7 +7,8 @@ from sqlalchemy import text as sql
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.neighbourhood.service_requests.rules import (
     ACTS,
     HOLDING,

@@ -10,7 +10,8 @@ from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_paying
-from micro_projects.db.query_cache import another, built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project

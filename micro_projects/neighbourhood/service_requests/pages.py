@@ -27,9 +27,9 @@ from micro_projects.neighbourhood.service_requests.models import Matter, MatterT
 from micro_projects.neighbourhood.troubles import handling, life, positions, signals
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
 from micro_projects.web.access import may
+from micro_projects.web.context import me_or_none
 from micro_projects.web.formatting import ZONE, last_minute, named
 from micro_projects.web.optimistic_lock import shows
-from micro_projects.web.transactions import me_or_none
 
 SAYS = ("report", "confirm", "deny")
 """Turns of the reporter."""

@@ -14,7 +14,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.rules import Said
 from micro_projects.execution.project import queries as projects

@@ -19,11 +19,12 @@ from micro_projects.neighbourhood.service_requests import (
 from micro_projects.neighbourhood.service_requests.forms import Follow
 from micro_projects.neighbourhood.service_requests.pages import matter_page, reply_form, speaker
 from micro_projects.web.access import allow
+from micro_projects.web.context import me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.logout_marker import leave_for
 from micro_projects.web.optimistic_lock import require_unchanged
-from micro_projects.web.transactions import act, me_or_none, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/matters/follow")

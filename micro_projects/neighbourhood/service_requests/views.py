@@ -26,9 +26,10 @@ from micro_projects.neighbourhood.service_requests.pages import list_page, matte
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding, me, me_or_none, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/matters/<code>")

@@ -14,7 +14,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE
-from micro_projects.web.transactions import counting, now
+from micro_projects.web.context import now
+from micro_projects.web.transactions import counting
 
 _FOLLOWED = "followed"
 

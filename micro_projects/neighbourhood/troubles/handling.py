@@ -19,7 +19,7 @@ from micro_projects.neighbourhood.service_requests.models import Matter, MatterT
 from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort, Urgent
 from micro_projects.neighbourhood.troubles.rules import open_parts
 from micro_projects.web.access import may
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 
 def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:

@@ -12,7 +12,7 @@ from micro_projects.neighbourhood.service_requests.handling_views import step
 from micro_projects.neighbourhood.troubles import joint_actions as actions
 from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 
 @bp.post("/matters/<code>/sort")

@@ -11,8 +11,8 @@ from micro_projects.neighbourhood.service_requests.forms import Answer
 from micro_projects.neighbourhood.troubles import phone
 from micro_projects.supervision.oversight.phone.answering import Ids, received
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.optimistic_lock import require_unchanged
-from micro_projects.web.transactions import me
 
 
 @bp.get("/supervise/matters/<code>")

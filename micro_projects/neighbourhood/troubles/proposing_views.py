@@ -17,10 +17,10 @@ from micro_projects.neighbourhood.troubles import proposing_actions as actions
 from micro_projects.neighbourhood.troubles import urgent_actions
 from micro_projects.neighbourhood.troubles.forms import Urgent
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, now
 
 
 @bp.post("/matters/<code>/price")

@@ -27,9 +27,10 @@ from micro_projects.neighbourhood.troubles.rules import NO_SPOT
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding, me_or_none, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/c/<place>/matters/new")

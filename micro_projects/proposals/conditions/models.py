@@ -9,8 +9,9 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.triggers import append_only, guard, never_deleted
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.rules import HIGH
 

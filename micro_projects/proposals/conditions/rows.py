@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import BigInteger, ColumnElement, Select, cast, func, literal, null, select
 
 from micro_projects.db.query_cache import another
-from micro_projects.extensions import UtcDateTime
+from micro_projects.db.types import UtcDateTime
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
 from micro_projects.proposals.conditions.rules import HIGH, Standing, level_of

@@ -3,8 +3,10 @@
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.query_cache import fixed
-from micro_projects.extensions import Base, add_trigger, index_where
+from micro_projects.db.expressions import fixed
+from micro_projects.db.indexes import index_where
+from micro_projects.db.triggers import add_trigger
+from micro_projects.extensions import Base
 
 
 class ProposalNumber(Base):

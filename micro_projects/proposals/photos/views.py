@@ -17,10 +17,11 @@ from micro_projects.proposals.photos.forms import ProposalPhotoForm
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import taken_back
-from micro_projects.web.transactions import adding, me
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/proposals/<code>/photos")

@@ -8,7 +8,8 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, guard
+from micro_projects.db.triggers import append_only, guard
+from micro_projects.extensions import Base
 from micro_projects.proposals.points.rules import STATES
 
 

@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy import ScalarSelect, Text, cast, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.db.query_cache import fixed
+from micro_projects.db.expressions import fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import holds
 from micro_projects.disclosure.objections.models import Objection

@@ -6,17 +6,11 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
+from micro_projects.db.indexes import index_of_given, index_where
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import (
-    Base,
-    append_only,
-    guard,
-    index_of_given,
-    index_where,
-    never_deleted,
-    only_steps,
-)
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.text_fields import Text

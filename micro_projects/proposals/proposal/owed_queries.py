@@ -8,7 +8,8 @@ from typing import NamedTuple
 from sqlalchemy import Select, or_, select
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
-from micro_projects.db.query_cache import built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.proposals.due_queries import approval_key
 from micro_projects.proposals.proposal.models import Proposal

@@ -28,7 +28,8 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.periods.queries import unaccounted
 from micro_projects.disclosure.periods.uptime_models import Outage

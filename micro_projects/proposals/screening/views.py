@@ -19,13 +19,13 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import between
 from micro_projects.web.i18n.locale import binding
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, now
 
 
 @bp.get("/proposals/<code>/screening")

@@ -18,7 +18,7 @@ from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 A_MINUTE, MOST = 60.0, 40
 """So often one person may ask in a minute; typing asks once a pause."""

@@ -15,10 +15,10 @@ from micro_projects.proposals.proposal.forms import WordsForm, fill_from
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.proposals.versions import actions, rules
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me
 
 
 @bp.get("/proposals/<code>/correct")

@@ -28,12 +28,12 @@ from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING
 from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE, named
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/audits")

@@ -6,7 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import Base, append_only, guard, index_where, never_deleted, only_steps
+from micro_projects.db.indexes import index_where
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.supervision.audits.machine import AUDIT
 

@@ -12,10 +12,11 @@ from micro_projects.supervision.audits import forms, queries, rules, sample_acti
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding, me, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/audits/<code>/papers/new")

@@ -22,10 +22,11 @@ from micro_projects.supervision.evaluations.forms import Answer, Written
 from micro_projects.voting.ballots.pages import unkept
 from micro_projects.voting.codes.printing import sent
 from micro_projects.web.access import allow, permit
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 def _mine(code: str) -> tuple[Project, Evaluation]:

@@ -10,7 +10,8 @@ from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Evaluation, Project
 from micro_projects.extensions import db

@@ -19,9 +19,9 @@ from micro_projects.supervision.evaluations import (
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 @bp.get("/projects/<code>/evaluation")

@@ -13,7 +13,8 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.execution.project.models import Acceptance, Contract, Evaluation, Project, Settlement
 from micro_projects.extensions import db

@@ -24,12 +24,13 @@ from micro_projects.supervision.library.guiding import price_guidance
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import named
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import adding, me, me_or_none
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/library")

@@ -9,7 +9,8 @@ from typing import NamedTuple
 from sqlalchemy import Executable, ScalarSelect, and_, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import another, built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Contract, Contractor, Project
@@ -21,7 +22,7 @@ from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS
-from micro_projects.web import transactions
+from micro_projects.web import context
 
 
 class OfProject(NamedTuple):
@@ -102,7 +103,7 @@ def _seats_of(person_id: int) -> ScalarSelect[int]:
 
 def findings(actor: Actor, now: datetime | None = None) -> Sequence[Finding]:
     """Findings that wait for one's answer, or for one's look at the answer."""
-    return db.session.scalars(*_findings(actor, review_queries.day(now or transactions.now()))).all()
+    return db.session.scalars(*_findings(actor, review_queries.day(now or context.now()))).all()
 
 
 @built_once

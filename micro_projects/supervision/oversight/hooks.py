@@ -30,8 +30,8 @@ from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
+from micro_projects.web.context import now
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import now
 
 SHORT = 40
 """Characters of a finding's words that a payment's page has room for."""

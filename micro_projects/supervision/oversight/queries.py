@@ -15,7 +15,8 @@ from micro_projects.community.people.models import Person, RoleHolding, RollEntr
 from micro_projects.community.people.queries import above, in_force
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.query_cache import built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
@@ -32,7 +33,7 @@ from micro_projects.supervision.oversight.models import (
     Supervision,
     Supervisor,
 )
-from micro_projects.web import transactions
+from micro_projects.web import context
 from micro_projects.web.formatting import ZONE
 
 PURPOSE = "supervisors"
@@ -243,7 +244,7 @@ def overdue_lots(now: datetime) -> Sequence[Supervision]:
 
 def to_discharge(now: datetime | None = None) -> Sequence[tuple[Supervisor, datetime]]:
     """Supervisors whose project is final, with since when; and who is out of office `now`, or has another."""
-    now = now or transactions.now()
+    now = now or context.now()
     rows = db.session.execute(*_to_discharge(now.astimezone(ZONE).date()))
     return [(seat, since if state in PROJECT.finals else now) for seat, state, since in rows]
 

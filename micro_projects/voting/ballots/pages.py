@@ -33,9 +33,9 @@ from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.voting.rounds.receipts import Receipt
+from micro_projects.web.context import now
 from micro_projects.web.errors import words
 from micro_projects.web.secret_flash import by_browser
-from micro_projects.web.transactions import now
 
 
 @dataclass(frozen=True, slots=True)

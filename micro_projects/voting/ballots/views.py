@@ -21,9 +21,9 @@ from micro_projects.voting.rounds import actions, casting, pages, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.group_commit import together
 from micro_projects.web.secret_flash import by_browser
-from micro_projects.web.transactions import me, now
 
 
 def _way(round_: Round) -> Way:

@@ -25,10 +25,10 @@ from micro_projects.voting.codes.views import Shown
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
+from micro_projects.web.context import now
 from micro_projects.web.errors import lines
 from micro_projects.web.optimistic_lock import is_unchanged, shows
 from micro_projects.web.secret_flash import take_back
-from micro_projects.web.transactions import now
 
 FRAME = "voting/booths/booth_frame.html"
 

@@ -27,13 +27,14 @@ from micro_projects.voting.rounds import enrolment, pages, queries
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.pdf.render import drawn_code
 from micro_projects.web.preview import publish
 from micro_projects.web.secret_flash import by_browser, hand, handed
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/rounds/<code>/booths")

@@ -24,8 +24,9 @@ from micro_projects.voting.rounds import enrolment, queries
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import whole
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/rounds/<code>/letters")

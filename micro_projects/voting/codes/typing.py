@@ -19,7 +19,8 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift, VotingCode
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.lost_days import require_in_time
-from micro_projects.web.transactions import counting, now
+from micro_projects.web.context import now
+from micro_projects.web.transactions import counting
 
 
 def letter(typed: str, address: str) -> VotingCode:

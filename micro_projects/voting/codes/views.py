@@ -27,10 +27,11 @@ from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
+from micro_projects.web.context import me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.optimistic_lock import is_unchanged, shows
 from micro_projects.web.secret_flash import take_back
-from micro_projects.web.transactions import act, me_or_none, now
+from micro_projects.web.transactions import act
 
 PATH = "/vote"
 

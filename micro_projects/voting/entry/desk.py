@@ -7,7 +7,8 @@ from datetime import datetime
 from sqlalchemy import Executable, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem

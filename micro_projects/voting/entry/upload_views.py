@@ -19,9 +19,10 @@ from micro_projects.voting.paper.rules import BY_KEY, INVALID
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import concurrency_limit, import_feedback
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 MOST_FAULTS = 500
 """How many bad lines a page shows."""

@@ -23,10 +23,11 @@ from micro_projects.voting.paper.pages import mine, page, round_for, said
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 UNDO = "-"
 """Typed instead of a serial: take back the newest line."""

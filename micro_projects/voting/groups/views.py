@@ -15,9 +15,10 @@ from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups.forms import GroupForm
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.get("/c/<place>/<int:year>/groups")

@@ -18,10 +18,11 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/rounds/<code>/key")

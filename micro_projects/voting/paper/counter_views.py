@@ -18,9 +18,10 @@ from micro_projects.voting.paper.forms import FindForm, HandInForm
 from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.get("/rounds/<code>/paper/hand-in")

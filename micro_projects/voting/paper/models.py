@@ -9,7 +9,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, append_only, by_thousands, guard, never_deleted
+from micro_projects.db.indexes import by_thousands
+from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.extensions import Base
 
 _VALID_OR_NOT = "(content = '') <> (reason = '')"
 

@@ -16,7 +16,7 @@ from micro_projects.voting.paper.marks import Marks, shown
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import NOT_ALLOWED, may
-from micro_projects.web.transactions import me, now
+from micro_projects.web.context import me, now
 
 
 def round_for(code: str, act: str) -> Round:

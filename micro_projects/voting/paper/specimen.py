@@ -9,10 +9,10 @@ from micro_projects.voting.keepers.queries import closing
 from micro_projects.voting.paper import printing as paper_printing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
+from micro_projects.web.context import now
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
-from micro_projects.web.transactions import now
 
 DAYS = N_("%(rule)s%(opens)s起投票，%(closes)s截止。")
 PUT_OFF = N_("%(rule)s开始时间推迟，最早%(closes)s截止。")

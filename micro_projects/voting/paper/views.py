@@ -23,10 +23,11 @@ from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.paper.pages import mine, page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, now, pressed
+from micro_projects.web.transactions import act, pressed
 
 
 @bp.get("/rounds/<code>/paper")

@@ -20,11 +20,11 @@ from micro_projects.voting.reconciliation.rules import PILES
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, may, permit
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/rounds/<code>/reconciliation")

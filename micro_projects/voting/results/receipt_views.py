@@ -22,10 +22,10 @@ from micro_projects.voting.results import noticed, receipt_queries
 from micro_projects.voting.rounds import pages, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.rules import AFTER
-from micro_projects.web import transactions
+from micro_projects.web import context
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.forms import Form, at_most, required
-from micro_projects.web.transactions import me
 
 
 class FindForm(Form):
@@ -106,7 +106,7 @@ def mine() -> Any:
         {
             "title": f"{recorded.place} {pages.title_of(recorded.round)}",
             "url": url_for("voting.round", code=recorded.round.code),
-            "closes": closing(recorded.round, transactions.now()),
+            "closes": closing(recorded.round, context.now()),
             "cast": bool(recorded.channel),
             "state": pages.state_of(recorded.round),
             "recorded": _recorded(recorded),

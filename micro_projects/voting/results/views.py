@@ -20,8 +20,8 @@ from micro_projects.voting.rounds import pages, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
+from micro_projects.web.context import now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.transactions import now
 
 
 @bp.get("/rounds/<code>/result")

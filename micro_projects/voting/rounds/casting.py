@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 from flask import current_app
 from sqlalchemy import delete, select
 
-from micro_projects.db.query_cache import insert_few
+from micro_projects.db.bulk import insert_few
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.refusal import Refused, found

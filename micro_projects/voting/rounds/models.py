@@ -6,15 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.extensions import (
-    Base,
-    append_only,
-    by_thousands,
-    guard,
-    index_where,
-    never_deleted,
-    only_steps,
-)
+from micro_projects.db.indexes import by_thousands, index_where
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.voting.codes import models as code_models  # noqa: F401
 from micro_projects.voting.groups import models as group_models  # noqa: F401

@@ -24,7 +24,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found

@@ -20,11 +20,11 @@ from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form, chosen, required
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none
 
 
 class SampleForm(Form):

@@ -18,10 +18,11 @@ from micro_projects.voting.simulation import running as simulation
 from micro_projects.voting.simulation.forms import SimulationForm
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import named
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.get("/c/<place>/<int:year>/simulation")

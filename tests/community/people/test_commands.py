@@ -13,7 +13,7 @@ from micro_projects.community.people import commands, office_queries, queries
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.community.places import commands as place_commands
 from micro_projects.extensions import db
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 pytestmark = pytest.mark.founded
 

@@ -15,6 +15,7 @@ from sqlalchemy import event, select, text
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects.community.places import queries as places
+from micro_projects.db.triggers import TRIGGERS
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.log.models import Log, LogEntry, LogNode
@@ -23,7 +24,7 @@ from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.models import LogAlarm, LogCheckpoint
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.extensions import TRIGGERS, db
+from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
 from micro_projects.web.i18n.messages import say

@@ -7,7 +7,8 @@ import sqlalchemy as sa
 
 from makers.projects import Works
 from micro_projects import registry
-from micro_projects.extensions import TRIGGERS, db
+from micro_projects.db.triggers import TRIGGERS
+from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

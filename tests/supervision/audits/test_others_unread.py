@@ -12,7 +12,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.supervision.audits.flags import money_queries, shown
 from micro_projects.supervision.audits.flags import queries as flag_queries
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 from support.code import ROOT
 
 pytestmark = [pytest.mark.played, pytest.mark.usefixtures("inside")]

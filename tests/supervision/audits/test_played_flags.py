@@ -9,7 +9,7 @@ import pytest
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.supervision.audits.flags import shown
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 if TYPE_CHECKING:
     from flask import Flask

@@ -21,8 +21,9 @@ from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import line
-from micro_projects.web.transactions import act, counting, me, now
+from micro_projects.web.transactions import act, counting
 
 TICKET = "activating"
 """In the session: the slip whose code was typed, and when."""

@@ -5,7 +5,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, guard, index_where, never_deleted
+from micro_projects.db.indexes import index_where
+from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.extensions import Base
 
 
 class PersonRequest(Base):

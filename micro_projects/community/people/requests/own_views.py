@@ -20,12 +20,13 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.idempotency import first_press
 from micro_projects.web.secret_flash import hand, handed, take_back
-from micro_projects.web.transactions import act, adding, counting, me, now
+from micro_projects.web.transactions import act, adding, counting
 
 
 @bp.route("/account/phone", methods=["GET", "POST"])

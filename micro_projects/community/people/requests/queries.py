@@ -17,7 +17,8 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 

@@ -26,12 +26,13 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import named
 from micro_projects.web.idempotency import SentBefore
 from micro_projects.web.secret_flash import hand, handed
-from micro_projects.web.transactions import counting, now, pressed
+from micro_projects.web.transactions import counting, pressed
 
 SAID = "said_who"
 """In the session: the token of what was typed, which waits encrypted on the server."""

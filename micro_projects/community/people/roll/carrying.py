@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import may
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 log = logging.getLogger(__name__)
 SECONDS = 2

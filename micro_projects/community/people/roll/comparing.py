@@ -32,7 +32,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
 from micro_projects.tables.rows import Fault
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 BY_PHONE = N_("第%(line)d行的%(name)s只凭姓名和电话认作已经登记过的人；是另一个人的，请空着这一行的电话。")
 

@@ -13,7 +13,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import may
-from micro_projects.web.transactions import me_or_none
+from micro_projects.web.context import me_or_none
 
 
 @bp.app_template_global("helped")

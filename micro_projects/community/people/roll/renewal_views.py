@@ -30,9 +30,10 @@ from micro_projects.kernel.refusal import Refused, found
 from micro_projects.kernel.text import public_name
 from micro_projects.tables.rows import Fault
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.import_feedback import Asked, asked, note, told
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 MOST_FAULTS = 200
 """How many bad lines a page shows; the file is refused whole either way."""

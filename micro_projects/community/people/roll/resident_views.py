@@ -24,9 +24,10 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 __all__ = ["helped"]
 

@@ -15,9 +15,9 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me
 from micro_projects.web.downloads import save_as
 from micro_projects.web.paging import SIZE, after_id, page
-from micro_projects.web.transactions import me
 
 
 @bp.get("/roll")

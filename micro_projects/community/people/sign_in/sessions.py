@@ -10,8 +10,8 @@ from flask_login import UserMixin
 from micro_projects.community.people import queries
 from micro_projects.community.people.sign_in.two_step_rules import OFFICES, WORKING_DAY
 from micro_projects.kernel.actor import Actor
+from micro_projects.web.context import now
 from micro_projects.web.converters import whole
-from micro_projects.web.transactions import now
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]

@@ -22,11 +22,12 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now, real_now
 from micro_projects.web.errors import lines, words
 from micro_projects.web.pdf.render import drawn_secret
 from micro_projects.web.secret_flash import by_browser, hand, handed
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import act, counting, me, now, real_now
+from micro_projects.web.transactions import act, counting
 
 HALF = "half_signed_in"
 

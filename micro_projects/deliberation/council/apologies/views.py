@@ -11,7 +11,8 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live.views import back, ticked_or_me
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import act, me
+from micro_projects.web.context import me
+from micro_projects.web.transactions import act
 
 
 @bp.post("/sessions/<code>/apologies")

@@ -6,8 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.deliberation.council.committee.rules import COMMITTEE, MAY
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 _MAY = ", ".join(f"'{purpose}'" for purpose in MAY)

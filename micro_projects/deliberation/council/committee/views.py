@@ -19,10 +19,11 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import act, me, me_or_none
+from micro_projects.web.transactions import act
 
 
 @bp.get("/c/<place>/council/committee")

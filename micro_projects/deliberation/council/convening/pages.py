@@ -25,10 +25,10 @@ from micro_projects.deliberation.council.sessions.forms import (
 )
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.web.access import may
+from micro_projects.web.context import me_or_none, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import mark
 from micro_projects.web.paging import SIZE, after_id, page
-from micro_projects.web.transactions import me_or_none, now
 
 
 class Demand(NamedTuple):

@@ -30,12 +30,12 @@ from micro_projects.kernel.refusal import found, require
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.withheld import told_texts
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import as_typed
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, now
 
 NUMBER, OUT, WHY = "number-", "out-", "why-"
 """What the fields of one waiting thing begin with; its key follows."""

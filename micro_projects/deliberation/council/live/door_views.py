@@ -15,8 +15,9 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.pdf.render import drawn_code
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 def _of_the_chair(code: str) -> tuple[CouncilSession, Place]:

@@ -5,7 +5,8 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.extensions import Base, guard
+from micro_projects.db.triggers import guard
+from micro_projects.extensions import Base
 
 
 class SessionLive(Base):

@@ -11,7 +11,7 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live import watch as live_watch
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import now
+from micro_projects.web.context import now
 
 
 @bp.get("/sessions/<code>/projector")

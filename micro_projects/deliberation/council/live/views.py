@@ -26,13 +26,14 @@ from micro_projects.deliberation.council.sessions.forms import Move, MoveSession
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import Page, handle_form
 from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.optimistic_lock import mark
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/sessions/<code>/chair")

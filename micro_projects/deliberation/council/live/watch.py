@@ -26,9 +26,9 @@ from micro_projects.deliberation.council.refusals import NO_SESSION
 from micro_projects.deliberation.council.sessions import rules, wording
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
+from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.transactions import now
 
 TRUSTED = 3.0
 KEPT = 64

@@ -16,12 +16,13 @@ from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import DecideSuggestion, NameLot, Number, Suggest
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import said_wrong
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import adding, me, me_or_none, now
+from micro_projects.web.transactions import adding
 
 
 @bp.get("/sessions/<code>/minutes")

@@ -15,12 +15,13 @@ from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.forms import Move, OfficeDecision
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.converters import whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.post("/sessions/<code>/items/<int:number>/motions")

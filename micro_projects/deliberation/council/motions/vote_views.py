@@ -13,7 +13,8 @@ from micro_projects.deliberation.council.motions import vote_actions, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import act, me
+from micro_projects.web.context import me
+from micro_projects.web.transactions import act
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/call")

@@ -17,12 +17,13 @@ from micro_projects.deliberation.council.sessions.forms import Counter
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.post("/sessions/<code>/observe")

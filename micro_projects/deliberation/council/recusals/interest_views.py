@@ -18,11 +18,12 @@ from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me
 from micro_projects.web.converters import within_reach
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 SIZES = (288, 640)
 """How wide the map to press on is drawn, in pixels."""

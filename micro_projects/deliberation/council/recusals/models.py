@@ -6,9 +6,10 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.deliberation.council.recusals.rules import CHALLENGE
 from micro_projects.deliberation.council.sessions.rules import NO_RECUSAL
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class Recusal(Base):

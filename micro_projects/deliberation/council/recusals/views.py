@@ -21,9 +21,9 @@ from micro_projects.deliberation.council.sessions import queries, rules, wording
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/sessions/<code>/recusals")

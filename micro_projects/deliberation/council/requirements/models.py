@@ -6,10 +6,11 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.deliberation.council.sessions.rules import REQUIREMENT
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class Requirement(HasState, Base):

@@ -17,11 +17,11 @@ from micro_projects.deliberation.council.sessions import requirement_queries
 from micro_projects.deliberation.council.sessions.forms import Counter, Topic
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me
 
 
 @bp.post("/c/<place>/sessions/requirement")

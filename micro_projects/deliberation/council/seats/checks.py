@@ -18,8 +18,8 @@ from micro_projects.deliberation.council.seats.rules import LATEST
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
+from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import now
 
 SEATS, COMMITTEE = "council seats", "standing committee"
 

@@ -21,11 +21,11 @@ from micro_projects.deliberation.council.seats.forms import AddMember, EndMember
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none, now
 
 
 def today() -> date:

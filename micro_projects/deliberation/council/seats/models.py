@@ -6,10 +6,11 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
+from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 
 class CouncilSeat(Base):

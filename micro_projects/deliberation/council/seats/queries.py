@@ -12,7 +12,8 @@ from micro_projects.community.journal.waiting import Day
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, secrets
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.seats.models import (
     ByElection,
     Candidate,

@@ -21,13 +21,13 @@ from micro_projects.deliberation.council.seats.models import ByElection
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.kernel.refusal import Refused, found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.converters import as_typed, whole
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import named
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/c/<place>/council/seats/<int:number>")

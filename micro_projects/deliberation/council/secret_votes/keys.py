@@ -12,7 +12,7 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.extensions import once_written
+from micro_projects.db.transactions import once_written
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.key_pairs import KeyPairs
 from micro_projects.kernel.sealing import PrivateKey

@@ -17,9 +17,10 @@ from micro_projects.deliberation.council.sessions import queries, rules, wording
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import lines
 from micro_projects.web.secret_flash import by_browser, hand, handed
-from micro_projects.web.transactions import act, counting, me, now
+from micro_projects.web.transactions import act, counting
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/slips")

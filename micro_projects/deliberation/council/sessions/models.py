@@ -7,6 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.deliberation.council.apologies import models as apology_models
 from micro_projects.deliberation.council.committee import models as committee_models
 from micro_projects.deliberation.council.live import models as live_models
@@ -27,7 +28,7 @@ from micro_projects.deliberation.council.secret_votes.models import (
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.deliberation.council.speaking import models as speaking_models
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 
 __all__ = [
     "Challenge",

@@ -8,7 +8,8 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, Select, func, select
 
-from micro_projects.db.query_cache import built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import (
     CouncilSession,

@@ -16,9 +16,10 @@ from micro_projects.deliberation.council.speaking import actions as speaking_act
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
 from micro_projects.web.access import allow
+from micro_projects.web.context import me
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.post("/sessions/<code>/speeches")

@@ -36,9 +36,10 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.page_queries import Sheet
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, adding, me, me_or_none, now
+from micro_projects.web.transactions import act, adding
 
 NO_STANCE = "none"
 """What the address calls comments without a stance."""

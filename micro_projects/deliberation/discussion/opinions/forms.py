@@ -19,9 +19,9 @@ from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
 from micro_projects.web import import_feedback
+from micro_projects.web.context import me
 from micro_projects.web.errors import line
 from micro_projects.web.forms import Form, RowsField, StopValidation, at_most, chosen, public, required
-from micro_projects.web.transactions import me
 
 
 class ItemsField(RowsField):

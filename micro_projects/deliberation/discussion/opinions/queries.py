@@ -16,7 +16,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem

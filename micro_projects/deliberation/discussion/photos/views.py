@@ -11,7 +11,7 @@ from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.photos import queries
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me_or_none
+from micro_projects.web.context import me_or_none
 
 
 @bp.get("/said/<token>/photo/<int:width>")

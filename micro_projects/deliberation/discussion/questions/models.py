@@ -5,8 +5,9 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.triggers import append_only, guard
 from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
-from micro_projects.extensions import Base, append_only, guard
+from micro_projects.extensions import Base
 
 
 class Question(Base):

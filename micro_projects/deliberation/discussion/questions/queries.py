@@ -13,7 +13,8 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.rules import Hidden, Said
 from micro_projects.deliberation.discussion.questions.models import Answer, Question

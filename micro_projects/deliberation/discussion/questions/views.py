@@ -20,9 +20,10 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 
 @bp.post("/proposals/<code>/questions")

@@ -24,11 +24,11 @@ from micro_projects.proposals.proposal.moving import is_worker, require_author
 from micro_projects.proposals.proposal.withheld import gone_of, without
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/proposals/<code>/amend")

@@ -12,7 +12,8 @@ from sqlalchemy import ColumnElement, Executable, Select, String, cast, exists, 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import built_once, in_or_below
+from micro_projects.db.expressions import in_or_below
+from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.visits import rules as visit_rules
 from micro_projects.deliberation.discussion.visits.models import (
     SiteVisit,

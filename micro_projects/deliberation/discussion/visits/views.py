@@ -22,11 +22,12 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.idempotency import taken_back
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding, me, me_or_none, now
+from micro_projects.web.transactions import act, adding
 
 
 def _address(code: str) -> str:

@@ -24,10 +24,11 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act, me, me_or_none
+from micro_projects.web.transactions import act
 
 
 def address(code: str) -> str:

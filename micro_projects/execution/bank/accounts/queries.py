@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Subquery, and_, exists, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
-from micro_projects.db.query_cache import fixed
+from micro_projects.db.expressions import fixed
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.project.models import Contract, Mending

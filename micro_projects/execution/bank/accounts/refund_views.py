@@ -20,7 +20,7 @@ from micro_projects.execution.funds.pledges import queries as pledges
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 
 def _mine(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:

@@ -15,7 +15,7 @@ from micro_projects.execution.bank.answering import answer
 from micro_projects.execution.bank.forms import Reason
 from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.kernel.refusal import found, require
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 
 def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **words: Any) -> Any:

@@ -20,7 +20,7 @@ from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.models import Contractor
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import me, now
+from micro_projects.web.context import me, now
 
 
 def _details(form: Account) -> Details:

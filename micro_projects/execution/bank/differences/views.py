@@ -22,10 +22,11 @@ from micro_projects.execution.project.machine import PAYMENT_KINDS
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import found, require
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 MOST = 50
 """How many differences of a kind the page lists; the sums hold all."""

@@ -24,11 +24,12 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import named
 from micro_projects.web.optimistic_lock import mark
 from micro_projects.web.paging import after_id, page
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),

@@ -22,7 +22,8 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.models import (
     BankLine,

@@ -9,7 +9,8 @@ from sqlalchemy import ColumnElement, Executable, func, or_, select, true
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank import queries, rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working

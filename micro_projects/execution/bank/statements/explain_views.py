@@ -21,10 +21,11 @@ from micro_projects.execution.bank.statements.explain_queries import Foreign
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day, money
-from micro_projects.web.transactions import act, me
+from micro_projects.web.transactions import act
 
 
 @bp.route("/c/<place>/bank/lines/explain", methods=["GET", "POST"])

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from sqlalchemy import exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import starts_with
+from micro_projects.db.expressions import starts_with
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.models import BankLine, PayeeAccount

@@ -5,8 +5,10 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
+from micro_projects.db.indexes import by_thousands, index_of_given
+from micro_projects.db.triggers import append_only, guard, never_deleted
 from micro_projects.execution.bank.rules import GROUNDS, OUTSIDE, SENT_BACK
-from micro_projects.extensions import Base, append_only, by_thousands, guard, index_of_given, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

@@ -27,13 +27,14 @@ from micro_projects.execution.bank.statements.rules import Read
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.web.access import allow, may
+from micro_projects.web.context import me, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import lines
 from micro_projects.web.formatting import ZONE, named
 from micro_projects.web.import_feedback import FIRST, Asked, asked, note, told
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.paging import SIZE, after_id, page
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 MOST_FAULTS = 100
 """How many bad lines a page shows; the file is refused whole either way."""

@@ -10,10 +10,10 @@ from flask import Response, request
 from micro_projects.execution.funds import months
 from micro_projects.kernel.clock import midnight
 from micro_projects.tables.writing import Cell, as_csv, as_xlsx
+from micro_projects.web.context import now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
-from micro_projects.web.transactions import now
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),

@@ -9,7 +9,8 @@ from typing import Any
 from sqlalchemy import Executable, case, func, literal, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.rules import Paid

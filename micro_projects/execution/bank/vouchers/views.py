@@ -19,7 +19,7 @@ from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
-from micro_projects.web.transactions import me
+from micro_projects.web.context import me
 
 
 @bp.get("/c/<place>/bank/vouchers")

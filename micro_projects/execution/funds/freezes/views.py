@@ -23,9 +23,9 @@ from micro_projects.execution.funds.pledges.queries import project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.optimistic_lock import require_unchanged, shows
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.route("/c/<place>/<int:year>/money/freezes/new", methods=["GET", "POST"])

@@ -5,9 +5,10 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.triggers import append_only, guard, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.funds.strikes.models import unstruck
-from micro_projects.extensions import Base, append_only, guard, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

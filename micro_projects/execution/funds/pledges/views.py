@@ -20,8 +20,8 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/projects/<code>/sources")

@@ -10,7 +10,8 @@ from sqlalchemy import Select, func, literal, select, text
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another, built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Log
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.statement.adding_up import Moved

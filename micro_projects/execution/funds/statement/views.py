@@ -18,10 +18,10 @@ from micro_projects.execution.funds.statement.adding_up import Statement, add_up
 from micro_projects.execution.funds.statement.words import came_in, received, used, where
 from micro_projects.kernel.money import Money
 from micro_projects.web.access import allow
+from micro_projects.web.context import now
 from micro_projects.web.formatting import day
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
-from micro_projects.web.transactions import now
 
 
 def _read(place: str, year: int) -> dict[str, Any]:

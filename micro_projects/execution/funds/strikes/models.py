@@ -5,9 +5,10 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.triggers import guard, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, guard, never_deleted
+from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 

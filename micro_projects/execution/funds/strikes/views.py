@@ -18,12 +18,12 @@ from micro_projects.execution.funds.forms import WhyStrike
 from micro_projects.execution.funds.rules import ACT_WORDS
 from micro_projects.execution.funds.strikes import actions, queries, rules
 from micro_projects.kernel.refusal import require
-from micro_projects.web import transactions
+from micro_projects.web import context
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.errors import lines
 from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.get("/c/<place>/<int:year>/money/strikes")
@@ -58,8 +58,8 @@ def strike(place: str, year: int, number: int) -> Any:
         gainsaid=queries.gainsaid(cycle, [typed]),
         obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
-        confirms=queries.may_confirm(who, cycle, typed, transactions.now()) and "admin" not in me().roles,
-        declines=queries.may_decline(who, cycle, typed, transactions.now()),
+        confirms=queries.may_confirm(who, cycle, typed, context.now()) and "admin" not in me().roles,
+        declines=queries.may_decline(who, cycle, typed, context.now()),
         acts=ACT_WORDS,
     )
 

@@ -9,7 +9,8 @@ from sqlalchemy import Executable, Select, func, null, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import built_once, fixed
+from micro_projects.db.expressions import fixed
+from micro_projects.db.query_cache import built_once
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.rules import paper_number
 from micro_projects.execution.funds.strikes.standing_queries import unstruck

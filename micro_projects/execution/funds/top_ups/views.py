@@ -19,8 +19,8 @@ from micro_projects.execution.funds.top_ups import queries, rules
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
+from micro_projects.web.context import me, me_or_none
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import me, me_or_none
 
 
 @bp.route("/c/<place>/<int:year>/money/top-ups/new", methods=["GET", "POST"])

@@ -23,10 +23,11 @@ from micro_projects.supervision.oversight.findings import queries as finding_que
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import line, lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act, me, now
+from micro_projects.web.transactions import act
 
 MOST_OPEN = 20
 """Running audits, and open findings, that the desk lists of a place."""

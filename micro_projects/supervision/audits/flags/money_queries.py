@@ -27,7 +27,8 @@ from sqlalchemy import (
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import ids_within
-from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,

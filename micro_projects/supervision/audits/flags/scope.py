@@ -9,7 +9,8 @@ from sqlalchemy import ColumnElement, case, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
-from micro_projects.db.query_cache import another, in_or_below, starts_with
+from micro_projects.db.expressions import in_or_below, starts_with
+from micro_projects.db.query_cache import another
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:

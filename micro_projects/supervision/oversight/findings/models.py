@@ -6,8 +6,9 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard, never_deleted, only_steps
+from micro_projects.extensions import Base
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.rules import HOLDS_EACH
 

@@ -14,7 +14,8 @@ from micro_projects.community.people.independence import HANDLES
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once, starts_with
+from micro_projects.db.expressions import starts_with
+from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.project.asked_queries import has_interest, standing_aside
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db

@@ -20,9 +20,10 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight.phone import actions as phone_actions
 from micro_projects.supervision.oversight.phone import queries as phone_queries
+from micro_projects.web.context import me
 from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.preview import Unseen, publish
-from micro_projects.web.transactions import may_be_written, me
+from micro_projects.web.transactions import may_be_written
 
 Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
 """Of the visit, the milestone's check, the turn of a matter: one of them."""

@@ -25,7 +25,7 @@ from micro_projects.supervision.oversight.models import (
     Supervisor,
     SupervisorReport,
 )
-from micro_projects.web import transactions
+from micro_projects.web import context
 
 
 def address_of(key: str, person_id: int) -> str:
@@ -136,7 +136,7 @@ def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[Turn]:
 
 def answered(person_id: int) -> Sequence[Finding]:
     """Findings whose answer waits for their second look."""
-    return db.session.scalars(*_answered(person_id, review_queries.day(transactions.now()))).all()
+    return db.session.scalars(*_answered(person_id, review_queries.day(context.now()))).all()
 
 
 @built_once

@@ -23,10 +23,10 @@ from micro_projects.supervision.oversight.phone import tasks
 from micro_projects.supervision.oversight.phone.answering import Ids, for_phone, received
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, now
 from micro_projects.web.errors import NOT_FOUND
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import me, now
 
 SCRIPTS = (
     "away",

@@ -24,11 +24,12 @@ from micro_projects.supervision.oversight.visits import actions as inspection_ac
 from micro_projects.supervision.oversight.visits import guide_words, report_queries
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 
 @bp.get("/projects/<code>/oversight")

@@ -16,12 +16,13 @@ from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.visits import guide_words, report_actions, report_queries
 from micro_projects.web.access import allow
+from micro_projects.web.context import me, me_or_none, now
 from micro_projects.web.errors import lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, me, me_or_none, now
+from micro_projects.web.transactions import act
 
 ASKED = ("worker", "officer")
 """Whom a supervisor turns to: named in full, as officials are."""

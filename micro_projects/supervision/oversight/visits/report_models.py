@@ -6,8 +6,9 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, column, select, table
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
+from micro_projects.db.triggers import append_only, guard
 from micro_projects.disclosure.redactions import telling
-from micro_projects.extensions import Base, append_only, guard
+from micro_projects.extensions import Base
 
 
 def _of_report(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnElement[str]:

@@ -1,0 +1,61 @@
+"""Engine setup: how connections are opened and transactions begin."""
+
+from __future__ import annotations
+
+import sqlite3
+from typing import Any
+
+import sqlalchemy as sa
+from flask import has_request_context
+from sqlalchemy import event
+from sqlalchemy.engine import Connection, Dialect, Engine
+
+from micro_projects.db import sqlite
+
+
+def create_engine(url: str | sa.URL, **options: Any) -> Engine:
+    """Create an engine that connects and begins transactions as the application's does."""
+    return configure_engine(sa.create_engine(url, **options))
+
+
+def configure_engine(engine: Engine) -> Engine:
+    """Attach our connection settings and BEGIN statements to `engine`, once. Other engines are left alone."""
+    if not engine.get_execution_options().get("configured"):
+        engine.dispose()  # connections pooled so far lack the settings
+        event.listen(engine, "do_connect", _connect)
+        event.listen(engine, "connect", _connected)
+        event.listen(engine, "begin", _begun)
+        engine.update_execution_options(configured=True)
+    return engine
+
+
+def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
+    if dialect.name == "sqlite":
+        sqlite.before_connecting(given[0])
+        return None  # as always
+    return _postgresql().Connection.to(named)
+
+
+def _connected(connection: Any, record: Any) -> None:
+    if isinstance(connection, sqlite3.Connection):
+        sqlite.prepare(connection)
+
+
+def _begun(connection: Connection) -> None:
+    options = connection.get_execution_options()
+    write, sqlite_ = bool(options.get("write")), connection.dialect.name == "sqlite"
+    if options.get("alone") and (sqlite_ or connection.connection.direct):
+        return
+    if sqlite_:
+        sqlite.before_beginning(connection.connection, write=write, shared=bool(options.get("shared")))
+        connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
+    else:
+        direct, one_moment = connection.connection.direct, options.get("one_moment", has_request_context())
+        connection.exec_driver_sql(_postgresql().begin(write, direct=direct, one_moment=one_moment))
+
+
+def _postgresql() -> Any:
+    """Loaded where it is spoken with: its driver takes half a second, and SQLite waits for nobody."""
+    from micro_projects.db import postgresql
+
+    return postgresql

@@ -1,0 +1,30 @@
+"""Partial indexes and planner statistics."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy import event
+from sqlalchemy.orm import QueryableAttribute
+
+
+def index_of_given(name: str, *columns: str) -> sa.Index:
+    """An index of the rows in which the first of `columns` is not NULL."""
+    return index_where(name, f"{columns[0]} IS NOT NULL", *columns)
+
+
+def index_where(name: str, condition: str, *columns: str) -> sa.Index:
+    """An index of the rows of which `condition` holds."""
+    return sa.Index(name, *columns, sqlite_where=sa.text(condition), postgresql_where=sa.text(condition))
+
+
+def by_thousands(*columns: QueryableAttribute[Any]) -> None:
+    """Thousands of rows come with each new value of these: PostgreSQL is to list one value of them, not a hundred.
+
+    What is not on a whole list it takes for absent, and joins row by row: half a minute for a round's turnout.
+    """
+    for one in columns:
+        said = f"ALTER TABLE {one.table.name} ALTER COLUMN {one.name} SET STATISTICS 1"
+        told = sa.DDL(said)  # type: ignore[no-untyped-call]
+        event.listen(one.table, "after_create", told.execute_if(dialect="postgresql"))

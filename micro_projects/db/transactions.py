@@ -1,0 +1,103 @@
+"""Transactions: one writer at a time, consistent reads, and callbacks after commit."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy import event
+from sqlalchemy.engine import Connection, Engine
+from sqlalchemy.exc import OperationalError
+from sqlalchemy.orm import Session
+
+from micro_projects.db import sqlite
+from micro_projects.db.engine import configure_engine
+from micro_projects.db.session import db
+
+
+@contextmanager
+def write_transaction(session: Session, *, shared: bool = False) -> Iterator[None]:
+    """One write transaction on `session`. Writers are serial; shared ones (ballots) only exclude the others.
+
+    SQLite: a fair queue (flock) before BEGIN IMMEDIATE, because its busy handler starves writers.
+    PostgreSQL: one advisory lock. Either way, reads inside the transaction see the latest data.
+    """
+    session.rollback()
+    session.expire_all()  # a rollback does not expire objects left by an earlier commit
+    engine = session.get_bind()
+    assert isinstance(engine, Engine)
+    configure_engine(engine)  # the caller may have brought an engine of its own
+    with _queue(engine):
+        try:
+            connection = _begin(session, engine, shared)
+            if connection.dialect.name == "postgresql":
+                _postgresql().take_turn(connection, shared)
+            yield
+            session.commit()
+        except BaseException:
+            session.rollback()
+            raise
+    if engine.dialect.name == "sqlite" and not shared:
+        sqlite.checkpoint(engine)
+
+
+def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
+    """Begin to write. A SQLite connection opened while the disk was read-only stays so: those are opened anew."""
+    options = {"write": True, "shared": shared}
+    try:
+        return session.connection(execution_options=options)
+    except OperationalError as error:
+        if not getattr(error.orig, "sqlite_errorname", "").startswith("SQLITE_READONLY"):
+            raise
+        session.rollback()
+        engine.dispose()
+        return session.connection(execution_options=options)
+
+
+@contextmanager
+def _queue(engine: Engine) -> Iterator[None]:
+    if engine.dialect.name != "sqlite":
+        yield
+        return
+    with sqlite.queue(engine.url.database):
+        yield
+
+
+def read_one_moment() -> None:
+    """Begin to read anew, as a page does: until the next rollback, no act comes between two statements."""
+    db.session.rollback()
+    db.session.connection(execution_options={"one_moment": True})
+
+
+def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
+    """One statement without a transaction around it, for who will begin an act next: a third of the messages."""
+    with db.engine.connect().execution_options(alone=True) as connection:
+        return connection.execute(question, values).all()
+
+
+def _postgresql() -> Any:
+    """Loaded where it is spoken with: its driver takes half a second, and SQLite waits for nobody."""
+    from micro_projects.db import postgresql
+
+    return postgresql
+
+
+_LATER = "once the act is written"
+
+
+def once_written(do: Callable[[], None]) -> None:
+    """Run `do` when the act in hand is committed; never when it is rolled back: a key goes only with its last use."""
+    db.session().info.setdefault(_LATER, []).append(do)
+
+
+@event.listens_for(db.session, "after_commit")
+def _written(session: Session) -> None:
+    for do in session.info.pop(_LATER, ()):
+        do()
+
+
+@event.listens_for(db.session, "after_soft_rollback")
+def _rolled_back(session: Session, previous: Any) -> None:
+    session.info.pop(_LATER, None)

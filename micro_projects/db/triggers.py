@@ -1,0 +1,78 @@
+"""Triggers that enforce invariants inside the database, in both dialects."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from micro_projects.kernel.state_machine import Machine
+
+
+@dataclass(frozen=True, slots=True)
+class Trigger:
+    """One guard the database itself keeps, in both dialects. `sqlite` and `postgresql` are full statements."""
+
+    name: str
+    table: str
+    sqlite: tuple[str, ...]
+    postgresql: tuple[str, ...]
+
+
+TRIGGERS: dict[str, Trigger] = {}
+
+MACHINES: dict[str, Machine] = {}
+"""The transition table of each table with a state."""
+
+
+def guard(
+    name: str, table: str, *, when: str, sqlite_if: str, postgres_if: str | None = None, columns: str = ""
+) -> None:
+    """Refuse `when` (``UPDATE``, ``DELETE``, ``INSERT``) on `table` if the condition on NEW/OLD holds."""
+    of = f" OF {columns}" if columns else ""
+    message = f"{name} refused"
+    returned = "OLD" if when == "DELETE" else "NEW"
+    add_trigger(
+        name,
+        table,
+        f"CREATE TRIGGER {name} BEFORE {when}{of} ON {table} WHEN {sqlite_if} "
+        f"BEGIN SELECT RAISE(ABORT, '{message}'); END",
+        f"BEGIN IF {postgres_if or sqlite_if} THEN RAISE EXCEPTION '{message}'; END IF; RETURN {returned}; END",
+        f"BEFORE {when}{of} ON {table} FOR EACH ROW",
+    )
+
+
+def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres_when: str) -> None:
+    """A trigger of one's own: the SQLite statement; the PL/pgSQL body (``BEGIN … END``) and when it runs."""
+    TRIGGERS[name] = Trigger(
+        name,
+        table,
+        (sqlite,),
+        (
+            f"CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql AS $$ {postgres_body} $$",
+            f"CREATE TRIGGER {name} {postgres_when} EXECUTE FUNCTION {name}()",
+        ),
+    )
+
+
+def append_only(table: str) -> None:
+    """Rows of `table` are written once: no update, no delete (invariant 12)."""
+    guard(f"{table}_no_update", table, when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+    guard(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
+
+
+def never_deleted(table: str) -> None:
+    """Rows of `table` stay."""
+    guard(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
+
+
+def only_steps(table: str, machine: Machine) -> None:
+    """`table.state` moves along `machine` only, and starts at its start (invariant 1)."""
+    MACHINES[table] = machine
+    pairs = ", ".join(f"'{a}>{b}'" for a, b in machine.pairs())
+    guard(
+        f"{table}_steps",
+        table,
+        when="UPDATE",
+        columns="state",
+        sqlite_if=f"NEW.state <> OLD.state AND (OLD.state || '>' || NEW.state) NOT IN ({pairs})",
+    )
+    guard(f"{table}_start", table, when="INSERT", sqlite_if=f"NEW.state <> '{machine.start}'")
