@@ -18,7 +18,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import CastVoteRecord
-from micro_projects.web.transactions import act
+from micro_projects.web.group_commit import together
 from support.crowd import at_once, in_processes
 from support.voting import Story
 
@@ -29,15 +29,8 @@ PROCESSES, THREADS, PRESSES = 4, 10, 5
 
 def caster(story: Story, login: str, *codes: str) -> Callable[[], datetime]:
     """Casts one ballot as the web does; when it was in."""
-    by, code = story.actor(login), story.round.code
-
-    def cast() -> datetime:
-        round_ = queries.round_or_404(code)
-        with act(shared=True) as now:
-            actions.cast(by, round_, Ballot(tuple(codes)), "", now)
-        return now
-
-    return cast
+    sent = actions.Sent(story.actor(login), story.round.code, lambda form: Ballot(codes), "", "")
+    return lambda: together(sent, actions.cast_all)[1]
 
 
 def test_one_voter_in_many_processes_has_one_ballot(voting: Story) -> None:

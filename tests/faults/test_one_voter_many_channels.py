@@ -23,6 +23,7 @@ from micro_projects.voting.codes.rules import Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, casting, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
+from micro_projects.web.group_commit import together
 from micro_projects.web.transactions import act
 from support.crowd import in_processes
 from support.voting import Story
@@ -66,12 +67,8 @@ class Voter:
         self.checkin = Proof("booth", db.session.scalars(select(BoothCheckin.id)).one())
 
     def web(self, n: int) -> Work:
-        def press() -> None:
-            round_ = queries.round_or_404(self.code)
-            with act(shared=True) as now:
-                actions.cast(self.by, round_, Ballot((self.projects[n % 3],)), "", now)
-
-        return told(press)
+        sent = actions.Sent(self.by, self.code, lambda form: Ballot((self.projects[n % 3],)), "", "")
+        return told(lambda: together(sent, actions.cast_all))
 
     def by_code(self, proof: Proof, n: int) -> Work:
         def press() -> None:
