@@ -201,3 +201,14 @@ def test_a_phone_tells_the_real_time_whatever_day_a_demo_lives_at(
         assert (other.get("/desk").status_code == 200) == (status == 303)
         if kept:
             demo.forward(timedelta(days=3))
+
+
+@pytest.mark.parametrize("size", ["normal", "large"])
+def test_the_account_page_says_whether_two_step_sign_in_is_on(client, clock, size):
+    sign_in(client, "resident05")
+    client.post("/preferences", data={"size": size})
+    page = client.get("/account").text
+    assert ("已经开启" in page, "开启两步验证" in page) == (False, True)
+    set_up(client, clock)
+    page = client.get("/account").text
+    assert ("已经开启" in page, "换手机或停用" in page) == (True, True)
