@@ -14,6 +14,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation import actions as codes
 from micro_projects.community.people.activation import rules as code_rules
 from micro_projects.community.people.checks import require_own_key
+from micro_projects.community.people.role_conflict_queries import format_warnings
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.founding import actions, queries, telling
 from micro_projects.founding.plan import Plan
@@ -72,6 +73,7 @@ def _show(plan: Plan, there: int) -> None:
     if there:
         click.echo(_("已经有的任职和席位：%(count)d", count=there))
     for title, said, wrong in (
+        (_("一人兼任不相容的角色"), format_warnings(plan.conflicts, now()), False),
         (_("这样理解："), telling.remarks(plan.taken_as), False),
         (_("没有登记："), telling.remarks(plan.left_out), False),
         (_("要改的地方："), telling.faults(plan.faults), True),

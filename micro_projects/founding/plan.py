@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
+from micro_projects.community.people.role_conflicts import Conflict
 from micro_projects.community.places.naming import LEVELS, Key
 from micro_projects.kernel.refusal import N_
 
@@ -124,6 +125,8 @@ class Plan:
     """Headings that nobody knows."""
     contacts: Sequence[NewPlace] = ()
     """Communities that are there, with the address and telephone that the file gives them."""
+    conflicts: Sequence[Conflict] = ()
+    """Incompatible roles that somebody would hold; a warning, not a fault."""
 
     @property
     def changes(self) -> bool:

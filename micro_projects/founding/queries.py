@@ -16,6 +16,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.alike import bare, may_be_one_name
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.office_queries import is_dismissed_founder
+from micro_projects.community.people.role_conflicts import Assignment, Conflict, find_conflicts
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -26,7 +27,7 @@ from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.extensions import db
 from micro_projects.founding import reading, rules, sheets
-from micro_projects.founding.plan import Member, Office, Plan, Remark
+from micro_projects.founding.plan import Human, Member, Office, Plan, Remark
 from micro_projects.kernel.refusal import Refusal
 from micro_projects.tables import Workbook
 from micro_projects.web.formatting import ZONE
@@ -159,6 +160,25 @@ def _with_other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> Plan:
     return replace(plan, faults=[*plan.faults, *faults], taken_as=[*doubts, *plan.taken_as])
 
 
+def _find_role_conflicts(plan: Plan, there: Mapping[Key, Place]) -> list[Conflict]:
+    """Conflicts of the plan's roles with each other and with those that its people already hold."""
+
+    def assign(who: Human, role: str, place: Key, from_on: date, until_on: date | None) -> Assignment:
+        path = "".join(f"{name}/" for name in place)  # by name: new places have no stored path yet
+        return Assignment(who.same, who.name, role, path, place[-1], from_on, until_on)
+
+    new = {assign(one.who, one.role, one.place, one.from_on, one.until_on): None for one in plan.offices}
+    every = list(plan.humans())
+    known = {one: who for who, one in zip(every, identity.recognised(every), strict=True) if one}
+    keys = {place.id: key for key, place in there.items()}
+    held = [
+        assign(known[row.person_id], row.role, keys[row.place_id], row.from_on, row.until_on)
+        for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(known)))
+        if row.place_id in keys
+    ]
+    return [one for one in find_conflicts([*held, *new]) if one.second in new]
+
+
 def planned(
     book: Workbook,
     now: datetime,
@@ -178,4 +198,5 @@ def planned(
         if one.address not in ("", there[one.key].address) or one.phone not in ("", there[one.key].phone)
     ]
     plan, held = without_what_is_there(replace(plan, contacts=other), today)
+    plan = replace(plan, conflicts=_find_role_conflicts(plan, there))
     return _with_seats(plan, there), held

@@ -11,6 +11,7 @@ from flask import Response, current_app, redirect, render_template, request, url
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import pending_files
 from micro_projects.community.people import rules as people_rules
+from micro_projects.community.people.role_conflict_queries import format_warnings
 from micro_projects.community.people.sign_in.two_step_views import enter
 from micro_projects.founding import actions, opening, queries, rules, telling
 from micro_projects.founding import template as form_to_fill
@@ -225,6 +226,7 @@ def _preview(
         made=telling.made(plan),
         coded=any(one.level != "grid" for one in plan.places),
         there=there,
+        warnings=format_warnings(plan.conflicts, now()),
         taken_as=telling.remarks(plan.taken_as),
         left_out=telling.remarks(plan.left_out),
         administrator=first.who.name if first else "",

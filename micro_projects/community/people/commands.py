@@ -26,6 +26,7 @@ from micro_projects.community.people.activation import printing
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation.rules import AT_ONCE
 from micro_projects.community.people.checks import require_own_key
+from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing
 from micro_projects.community.people.roll import file as roll_file
 from micro_projects.community.people.roll.chain import Chain
@@ -131,6 +132,8 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     accounts = queries.taken([line.login for line in there]) | {""}
     new = [line for line in lines if line not in there or line.login not in accounts]
     everybody = [*there.values(), *_take_up(new, there, with_passwords=not slips)]
+    imported = set(everybody)
+    _say(format_warnings((one for one in list_conflicts([""]) if one.first.person in imported), now()))
     waiting = codes.without_password(list(dict.fromkeys(everybody)))
     if slips and waiting:
         _print_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)

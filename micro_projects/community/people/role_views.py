@@ -17,6 +17,7 @@ from micro_projects.community.people.forms import AddAccount, CloseAccount, EndR
 from micro_projects.community.people.identity import Newcomer, person_for, recognised
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.own_data.actions import close_account_for, require_closable
+from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -69,6 +70,7 @@ def _page(place: Place, **forms: Any) -> str:
         sends=codes.open_channels(),
         without=len(codes.own_officials(me(), place.path, now())),
         helped=_helped(place, terms),
+        conflicts=format_warnings(list_conflicts([place.path]), now()),
         **made,
     )
 

@@ -169,6 +169,7 @@ WORDS = talking_acts.WORDS | {
     "people.print_slip": N_("印开通单"),
     "people.send_code": N_("发送开通码"),
     "people.remove_from_roll": N_("移出名册"),
+    "people.renew_password": N_("本人设置新密码"),
     "people.reset_password": N_("重设密码"),
     "people.sign_in": N_("登录"),
     "people.stop_two_step": N_("停用两步验证"),

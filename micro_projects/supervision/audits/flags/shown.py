@@ -15,6 +15,7 @@ from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.check import Check
 from micro_projects.supervision.audits.flags.check import Columns as Columns
 from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
+from micro_projects.supervision.audits.flags.role_queries import list_combined_roles
 
 PROJECT = ("title", N_("项目"), "text")
 
@@ -137,6 +138,20 @@ CHECKS = (
         ),
     ),
     Check(
+        "combined_roles",
+        N_("一人兼任不相容的角色"),
+        N_(
+            "同一个人在同一辖区、同一时间担任应当互相制约的角色，比如管理员、财务和审计员。已经结束的也列出。"
+        ),
+        (
+            ("name", N_("姓名"), "text"),
+            ("first", N_("角色"), "text"),
+            ("second", N_("兼任的角色"), "text"),
+            ("from_on", N_("兼任开始"), "day"),
+            ("until_on", N_("兼任结束"), "day"),
+        ),
+    ),
+    Check(
         "apart",
         N_("验收和评价相差大"),
         N_("一次验收合格，但认为问题已解决的居民不到实施细则要求的比例（至少10人回答）。"),
@@ -175,7 +190,7 @@ def found(paths: Sequence[str], now: datetime) -> list[Flag]:
 
 
 def looked(paths: Sequence[str], now: datetime) -> Looked:
-    """The same, and how far back it goes: eight statements, whatever the number of rows."""
+    """The same, and how far back it goes: a fixed number of statements, whatever the number of rows."""
     packs, windows = flag_queries.cycles(paths)
     projects, whole, signed = flag_queries.with_contracts(paths, packs)
     money = money_queries.money(paths, now)
@@ -197,6 +212,7 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
         "late": late,
         "last_minute": last_minute,
         "same_origin": flag_queries.same_origin(paths, now),
+        "combined_roles": list_combined_roles(paths),
         "apart": flag_rules.apart(projects),
     }
     flags = (Flag(check, rows[check.code][: flag_rules.MOST]) for check in CHECKS)

@@ -1,0 +1,62 @@
+"""Stored roles that conflict with each other, and the warnings about them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from flask_babel import gettext as _
+from sqlalchemy import or_, select
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.people.models import Person, RoleHolding
+from micro_projects.community.people.role_conflicts import WARNING, Assignment, Conflict, find_conflicts
+from micro_projects.community.people.rules import ROLES
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.statements import in_or_below
+from micro_projects.web.show import ZONE
+
+
+def list_conflicts(paths: Sequence[str]) -> list[Conflict]:
+    """Past, current and future conflicts that affect these places, in one statement."""
+    above = {path[: at + 1] for path in paths for at, char in enumerate(path) if char == "/"}
+    affected = select(Place.id).where(or_(in_or_below(Place.path, paths), Place.path.in_(above)))
+    other = aliased(RoleHolding)
+    has_other_role = (
+        select(other.id)
+        .where(other.person_id == RoleHolding.person_id, other.role != RoleHolding.role)
+        .exists()
+    )
+    query = (
+        select(
+            Person.id,
+            Person.public_name,
+            RoleHolding.role,
+            Place.path,
+            Place.name,
+            RoleHolding.from_on,
+            RoleHolding.until_on,
+        )
+        .select_from(RoleHolding)
+        .join(Person, Person.id == RoleHolding.person_id)
+        .join(Place, Place.id == RoleHolding.place_id)
+        .where(RoleHolding.place_id.in_(affected.correlate(None)), has_other_role)
+        .order_by(RoleHolding.id)
+    )
+    return find_conflicts(Assignment(*row) for row in db.session.execute(query))
+
+
+def format_warnings(conflicts: Iterable[Conflict], now: datetime) -> list[str]:
+    """One sentence for each conflict that has not ended."""
+    today = now.astimezone(ZONE).date()
+    return [
+        _(WARNING, name=one.first.name, first=format_role(one.first), second=format_role(one.second))
+        for one in conflicts
+        if not one.has_ended(today)
+    ]
+
+
+def format_role(assignment: Assignment) -> str:
+    """A role with the place where it is held."""
+    return f"{_(ROLES[assignment.role])} · {assignment.place}"

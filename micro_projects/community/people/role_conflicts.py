@@ -1,0 +1,81 @@
+"""Separation of duties: which roles one person should not hold together. Pure.
+
+A small office may have no alternative, so a combination is warned about and reported to auditors, not refused.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable
+from datetime import date, timedelta
+from itertools import combinations
+from typing import NamedTuple
+
+from micro_projects.community.people.independence import HANDLES, overlap
+from micro_projects.kernel.refusal import N_
+
+_INCOMPATIBLE = {
+    "auditor": HANDLES,
+    "admin": {"finance", "officer", "district"},  # creates the accounts of those who approve and pay
+    "finance": {"worker", "officer", "district"},  # pays what they request or approve
+    "affairs": {"committee", "worker", "finance"},  # supervises them
+    "contractor": (HANDLES | {"affairs"}) - {"contractor"},
+}
+PAIRS = frozenset(frozenset({role, other}) for role, others in _INCOMPATIBLE.items() for other in others)
+WARNING = N_("%(name)s同时担任“%(first)s”和“%(second)s”。这两个角色应当互相制约，请尽量由不同的人担任。")
+
+
+class Assignment(NamedTuple):
+    """A role that somebody holds, or is about to be given, in a place; `until_on` is exclusive."""
+
+    person: Hashable
+    name: str
+    role: str
+    path: str
+    place: str
+    from_on: date
+    until_on: date | None
+
+    @property
+    def end(self) -> date:
+        """The first day without the role. One that was given and ended on the same day was usable that day."""
+        if self.until_on == self.from_on:
+            return self.from_on + timedelta(days=1)
+        return self.until_on or date.max
+
+
+class Conflict(NamedTuple):
+    """Two incompatible roles of one person, in overlapping places and terms."""
+
+    first: Assignment
+    second: Assignment
+
+    @property
+    def from_on(self) -> date:
+        """The first day with both roles."""
+        return max(self.first.from_on, self.second.from_on)
+
+    @property
+    def until_on(self) -> date | None:
+        """The day on which the first of the two roles ends, if one does."""
+        return min((one.until_on for one in self if one.until_on), default=None)
+
+    def has_ended(self, today: date) -> bool:
+        """Whether one of the roles is no longer held."""
+        return self.until_on is not None and self.until_on <= today
+
+
+def find_conflicts(assignments: Iterable[Assignment]) -> list[Conflict]:
+    """Every incompatible pair, the one that lasts longest into the future first."""
+    by_person: defaultdict[Hashable, list[Assignment]] = defaultdict(list)
+    for one in assignments:
+        by_person[one.person].append(one)
+    conflicts = [
+        Conflict(first, second)
+        for held in by_person.values()
+        for first, second in combinations(held, 2)
+        if frozenset({first.role, second.role}) in PAIRS
+        and overlap(first.path, second.path)
+        and max(first.from_on, second.from_on) < min(first.end, second.end)
+    ]
+    return sorted(conflicts, key=lambda one: one.until_on or date.max, reverse=True)
