@@ -82,7 +82,7 @@ DISCUSS = Offer(
     "proposals",
     N_("看提案"),
 )
-VOTE = Offer(N_("投票选您想先办的项目"), N_("截止前可以改；您选了什么没有人能看到。"), "vote", N_("去投票"))
+VOTE = Offer(N_("投票选您想先办的项目"), N_("截止前可以改，以最后一次为准。"), "vote", N_("去投票"))
 CAST = replace(VOTE, page="ballot")
 """Who may vote needs no page between."""
 VOTED = Offer(

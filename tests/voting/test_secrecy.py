@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
+import re
 import shutil
 import sqlite3
 import stat
@@ -24,11 +25,13 @@ from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.ops import backup
 from micro_projects.voting import checks
+from micro_projects.voting.codes import printing as letter_printing
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round
 from micro_projects.web.transactions import act
+from support import keepers
 from support.keepers import frozen as frozen_with_keepers
 from support.keepers import opened
 from support.voting import Story
@@ -209,6 +212,41 @@ def test_the_honest_limit_database_and_key_together_open_every_ballot(voting: St
     assert not any(file.suffix == ".key" for file in tmp_path.rglob("*"))  # never in a back-up
     with pytest.raises(CryptoError):
         sealing.unseal(PrivateKey.generate(), sealed)
+
+
+@pytest.mark.parametrize("has_keepers", [False, True])
+def test_pages_and_letters_say_who_can_open_the_ballots(story: Story, client, sign_in, has_keepers) -> None:
+    if has_keepers:
+        keepers.opened(keepers.frozen(story))
+    else:
+        story.open_cycle()
+        story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+        story.freeze()
+        story.to(story.round.opens_at)
+    true, false = ("两人的份额合起来才能打开", "运维人员技术上能打开")[:: 1 if has_keepers else -1]
+    story.cast_many([[story.codes[0]]], first=2)
+    with story.app.test_request_context():
+        pages = [
+            (login, url_for(f"voting.{page}", code=story.round.code))
+            for login, page in (
+                ("resident01", "round"),
+                ("resident01", "vote"),
+                ("resident01", "find"),
+                ("resident02", "recorded"),
+            )
+        ]
+        letter = " ".join(letter_printing._said(story.round, story.clock.now())["notes"])
+    texts = [letter]
+    for login, url in pages:
+        sign_in(login)
+        texts.append(client.get(url).text)
+    for page in texts:
+        assert (true in page, false in page, "/ballot-secrecy" in page) == (True, False, True)
+    sign_in("resident01")
+    for page in (*texts, client.get("/").text):
+        assert not re.search("没有人能(看到|打开)|谁也(看不到|打不开)|对不上是谁", page)
+    client.post("/sign-out")
+    assert "技术上能看到每个人选了什么" in client.get("/ballot-secrecy").text
 
 
 def test_without_keepers_no_page_promises_that_nobody_can_open_a_ballot(voting: Story, sees) -> None:

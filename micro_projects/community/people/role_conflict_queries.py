@@ -13,9 +13,9 @@ from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.role_conflicts import WARNING, Assignment, Conflict, find_conflicts
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.models import Place
+from micro_projects.db.expressions import in_or_below
 from micro_projects.extensions import db
-from micro_projects.statements import in_or_below
-from micro_projects.web.show import ZONE
+from micro_projects.web.formatting import ZONE
 
 
 def list_conflicts(paths: Sequence[str]) -> list[Conflict]:

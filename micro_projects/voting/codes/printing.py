@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import base32
 from micro_projects.kernel.hostnames import readable
+from micro_projects.voting import secrecy
 from micro_projects.voting.codes.queries import Recipient
 from micro_projects.voting.codes.rules import LETTER_GROUP
 from micro_projects.voting.keepers.queries import closing
@@ -87,6 +88,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
     """What every letter of the round says."""
     place = queries.place_of(round_)
     plain = readable(on_this_server(ADDRESS)).partition("://")[2]
+    explanation = readable(on_this_server(secrecy.PATH)).partition("://")[2]
     ways = [
         _("用手机扫右边的二维码，按页面上的提示投票。"),
         _("或者打开下面的网址，输入上面的投票码：") + f"\n{plain}",
@@ -99,7 +101,8 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
         _("码是您家的，请不要给外人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。")
         if home
         else _("码是您本人的，请不要给别人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。"),
-        _("您选了什么会加密封存，截止以后才开启，开启以后也对不上是谁的。工作人员不会打电话问您要这个码。"),
+        _("工作人员不会打电话问您要这个码。"),
+        _("%(secrecy)s详见 %(url)s", secrecy=secrecy.describe_secrecy(round_), url=explanation),
     ]
     return {
         **documents.frame(_("请您投票"), place.name, round_.code),

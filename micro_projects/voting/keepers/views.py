@@ -8,6 +8,7 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import Refused
+from micro_projects.voting import secrecy
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.keepers import actions as keeper_actions
@@ -23,6 +24,15 @@ from micro_projects.web.errors import words
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
 from micro_projects.web.transactions import act
+
+bp.add_app_template_global(secrecy.describe_secrecy)
+
+
+@bp.get(secrecy.PATH)
+@allow("round.read")
+def ballot_secrecy() -> str:
+    """Who can learn what a voter chose, with and without key keepers."""
+    return render_template("voting/secrecy.html")
 
 
 @bp.get("/rounds/<code>/key")

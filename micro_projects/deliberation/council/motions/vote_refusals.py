@@ -46,7 +46,7 @@ SECRET_IS_OWN = Refusal(
 KEY_GONE = Refusal(
     "secret_key_gone",
     N_("这次无记名表决的钥匙不在了，已投的票谁也打不开。"),
-    N_("请按“停止无记名表决”，再重新付表决；已投的票作废，没有人看过。"),
+    N_("请按“停止无记名表决”，再重新付表决；已投的票作废，不再计票。"),
 )
 NOT_CALLED_OFF = Refusal(
     "not_called_off",
