@@ -76,6 +76,10 @@ class Codes:
     def __contains__(self, key: str) -> bool:
         return key in self._words
 
+    def __iter__(self) -> Iterator[tuple[str, str, str]]:
+        """Yield the key, code and message id of every registered code."""
+        return ((key, code, word) for key, table in self._words.items() for code, word in table.items())
+
 
 disclosure_codes = Codes()
 """The one register of words."""

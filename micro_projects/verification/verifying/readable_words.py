@@ -19,8 +19,17 @@ READABLE: Mapping[str, tuple[str, str]] = {
         "does not have the sentence of entry %(index)s of log %(log)s as it was disclosed",
     ),
     "page_words": (
-        "金额、数字和原话已逐条对照日志；其余用词没有证明，以日志条目为准",
-        "its amounts, figures and sentences were compared with the log; its other words are not proven",
+        "本页未经认证：它由较早的版本生成，无法重新生成来比对。请以日志条目为准，或重新下载证据包",
+        "is not authenticated: an earlier version made it, so it cannot be regenerated. "
+        "Rely on the log entries, or download the bundle again",
+    ),
+    "page_differs": (
+        "与根据已签名条目重新生成的页面不一致（第%(line)s行起）",
+        "differs from the page regenerated from the signed entries, from line %(line)s",
+    ),
+    "page_newer": (
+        "本页被改动过，或由更新的版本生成。请升级核对程序后再试",
+        "was altered, or was made by a newer version: update the verifier and try again",
     ),
     "readable_rests": (
         "所依据的公开条目有问题，这个供人阅读的文件不能重新生成来对照",

@@ -15,8 +15,8 @@ from micro_projects.kernel.thread_safety import made_once, parsing
 
 ROOT = "micro_projects"
 PACKAGE = Path(__file__).resolve().parents[2]
-_BESIDE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.toml)"\)""")
-"""A table that a module reads from beside itself."""
+_BESIDE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.(?:toml|json|html))"\)""")
+"""A data file that a module reads from beside itself."""
 FIRST = (f"{ROOT}.verification.verifying", f"{ROOT}.verification.verifying.__main__")
 MAIN = '''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python 3.11 or later)."""
 

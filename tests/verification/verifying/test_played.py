@@ -67,8 +67,7 @@ def test_a_played_year_is_clean_and_every_flipped_byte_is_found(inside: Flask, t
     for check in ("period", "gate", "lot", "tally", "ledger", "payment"):
         assert report["checked"][check] > 0, check
     cannot = {line["code"] for line in report["cannot"]}
-    of_words = {"page_words", "program_unproved"}
-    assert cannot <= {"nothing_known", "key_unproved", "only_hashes", "not_drawn"} | of_words, cannot
+    assert cannot <= {"nothing_known", "key_unproved", "only_hashes", "not_drawn", "program_unproved"}, cannot
     archive = ZipFiles(path)
     bodies = {name: archive.read(name) for name in archive.sizes}
     archive.close()

@@ -24,6 +24,7 @@ def folder(tmp_path: Path) -> Path:
     sources = source_files()
     sources["micro_projects/__init__.py"] += MARK
     files = story().files() | {f"verifier/{path}": body for path, body in sources.items()}
+    del files["index.html"]  # the story's page is of the older kind, which never came with this verifier
     return unpacked(with_manifest(files), tmp_path / "bundle")
 
 
@@ -77,7 +78,9 @@ def test_exactly_what_it_imports() -> None:
     assert list(sources) == sorted(sources)
     outside = set()
     assert {path for path in sources if not path.endswith(".py")} == {
-        "micro_projects/disclosure/open_data/tables/dictionary.toml"
+        "micro_projects/disclosure/open_data/tables/dictionary.toml",
+        "micro_projects/verification/verifying/readable/page.html",
+        "micro_projects/verification/verifying/readable/vocabulary.json",
     }
     for path, body in sources.items():
         if not path.endswith(".py"):

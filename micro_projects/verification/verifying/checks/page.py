@@ -1,83 +1,25 @@
-"""`readable`: index.html of a bundle says of each disclosure what the log says: its sentence, amounts and figures.
-
-Each row of the page names the entries it is about by a link. The words between the figures are not compared, and the
-report says so.
-"""
+"""`readable`: regenerate a bundle's `index.html` from the signed entries and compare it byte for byte."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
-from datetime import datetime, timedelta, timezone
-from hashlib import sha256
-from html.parser import HTMLParser
+from collections.abc import Iterator
+from itertools import zip_longest
 from typing import Any
 
-from micro_projects.disclosure.facts.own_parts import whole_facts
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying.case import Case, Log
+from micro_projects.verification.verifying.checks.page_figures import PAGE, compare_figures
+from micro_projects.verification.verifying.readable.page import SignedLog, read_revision, render_page
+from micro_projects.verification.verifying.readable.vocabulary import load_revisions
 from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
 
-PAGE = "index.html"
-_ENTRY = re.compile(r"logs/([^/]+)/disclosures/([0-9]{1,16})\.json")
-_WORD = re.compile(r"¥?[A-Za-z0-9]+(?:[.,_-][A-Za-z0-9]+)*", re.ASCII)
-_FIGURE = re.compile(r"[0-9]")
-_LARGE = re.compile(r"¥|[0-9]{3}")
-_LABELS = frozenset({"caption", "dt", "h4", "th"})
-"""What a value is called: “1 to 5 points”. Only amounts and large figures are looked for there."""
-_TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9:.]{5,15}(?:Z|[+-][0-9]{2}:[0-9]{2})?)?")
-_ZONE = timezone(timedelta(hours=8))
-"""Pages say the time of China."""
-Key = tuple[str, int]
-
-
-@dataclass
-class _Row:
-    """A row of the page: what it says, and of which entries."""
-
-    tag: str
-    words: list[str] = field(default_factory=list)
-    labels: list[str] = field(default_factory=list)
-    about: list[Key] = field(default_factory=list)
-
-
-class _Rows(HTMLParser):
-    """The outermost rows and lines of lists; what stands outside them is the last row."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.rows: list[_Row] = []
-        self.outside = _Row("")
-        self._deep: list[str] = []
-        self._silent = self._label = False
-
-    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Begin a row, or note which entry it is about."""
-        self._silent = tag in ("style", "script")
-        self._label = tag in _LABELS
-        if tag in ("li", "tr"):
-            if not self._deep:
-                self.rows.append(_Row(tag))
-            self._deep.append(tag)
-        found = _ENTRY.fullmatch(dict(attrs).get("href") or "") if tag == "a" else None
-        if found and self._deep:
-            self.rows[-1].about.append((found[1], int(found[2])))
-
-    def handle_endtag(self, tag: str) -> None:
-        """End it."""
-        self._silent = self._label = False
-        if self._deep and tag == self._deep[-1]:
-            self._deep.pop()
-
-    def handle_data(self, data: str) -> None:
-        """What people read."""
-        row = self.rows[-1] if self._deep else self.outside
-        if not self._silent:
-            (row.labels if self._label else row.words).append(data)
+_RENDERER = "verifier/micro_projects/verification/verifying/readable/"
+"""A bundle that ships this folder was made by a version whose pages name their revision."""
+_MALFORMED = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 
 
 def page(case: Case) -> Iterator[Line]:
-    """Compare every row with the entries it names, and look for entries it leaves out."""
+    """Check the readable page. An older bundle's page cannot be regenerated and is reported as unauthenticated."""
     found = case.record.files
     if found is None or PAGE not in found.sizes or PAGE in case.doubted:
         return
@@ -85,104 +27,43 @@ def page(case: Case) -> Iterator[Line]:
         yield cannot(PAGE, "readable_rests")
         return
     try:
-        read = _Rows()
-        read.feed(found.read(PAGE).decode("utf-8"))
-        read.close()
+        given = found.read(PAGE)
     except Broken as broken:
         yield broken.fault
         return
-    except UnicodeError:
-        yield fault(PAGE, "malformed", key="UTF-8")
-        return
-    told = {(log.id, entry.index): (entry, parts) for log in case.logs.values() for entry, parts in log.told}
-    for row in read.rows:
-        yield from _row(row, told)
-    yield from _outside(
-        case, read.outside, b"".join(part for _, parts in told.values() for part in parts.values())
-    )
-    shown = {key for row in read.rows for key in row.about}
-    for log, index in sorted(told.keys() - shown):
-        yield fault(PAGE, "page_lacks", log=log, index=index)
-    yield cannot(PAGE, "page_words")
+    revision = read_revision(given)
+    if revision is None and not any(path.startswith(_RENDERER) for path in found.sizes):
+        yield from compare_figures(case, given)
+    elif revision is not None and revision > len(load_revisions()):
+        # A fault, not a doubt: otherwise a forger would only have to raise the number.
+        yield fault(PAGE, "page_newer")
+    else:
+        yield _compare_page(case, given, revision or len(load_revisions()))
 
 
-def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[Line]:
-    for log, index in row.about:
-        if (log, index) not in told:
-            yield fault(PAGE, "page_absent", log=log, index=index)
-            return
-    about = [told[key] for key in row.about]
-    said = "".join(row.words)
-    sayable = set[str]().union(*(_sayable(entry, parts) for entry, parts in about))
-    entries = ", ".join(f"{log} {index}" for log, index in row.about) or "—"
-    figures = [word for word in _WORD.findall(" ".join(row.words)) if _FIGURE.search(word)]
-    figures += [word for word in _WORD.findall(" ".join(row.labels)) if _LARGE.search(word)]
-    for word in figures:
-        if word not in sayable:
-            yield fault(PAGE, "page_figure", figure=word, entries=entries)
-    if row.tag == "li":
-        for entry, parts in about[:1]:
-            if "text" in parts and _close(parts["text"].decode()) not in _close(said):
-                yield fault(PAGE, "page_sentence", log=entry.log, index=entry.index)
-    yield Checked(len(about))
-
-
-def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[Line]:
-    """Beside its rows the page says no amount but in a title, and no root or key but those of the logs."""
-    heads = "".join(log.head.root.hex() for log in case.logs.values() if log.head)
-    for word in _WORD.findall(" ".join([*row.words, *row.labels])):
-        wrong_root = len(word) == 64 and word not in heads
-        if ("¥" in word and word.encode() not in disclosed) or (wrong_root and not _is_key(case, word)):
-            yield fault(PAGE, "page_figure", figure=word, entries="—")
-
-
-def _is_key(case: Case, word: str) -> bool:
-    return any(word == sha256(key).hexdigest() for log in case.logs.values() for key in log.keys)
-
-
-def _close(text: str) -> str:
-    return "".join(text.split())
-
-
-def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
-    """Every word with figures that a reader may meet of a disclosure."""
-    facts = whole_facts(parts)
-    written = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
-    written += [body.decode() for name, body in parts.items() if name != "facts"]
-    written += [word for name in entry.withheld for word in (name, *name.split("-"))]
-    numbers: set[int] = set()
-    _gather(facts, written, numbers)
-    every = " ".join(written)
-    found = set(_WORD.findall(every))
-    for written_time in _TIME.findall(every):
-        found |= _clock(written_time)
-    for number in numbers:
-        size = abs(number)
-        found |= {str(size), f"{size / 100:g}", f"{size / 10:.1f}", f"¥{size // 100:,}.{size % 100:02d}"}
-    return found
-
-
-def _gather(value: Any, written: list[str], numbers: set[int]) -> None:
-    if isinstance(value, dict):
-        written += value
-        for one in value.values():
-            _gather(one, written, numbers)
-    elif isinstance(value, list):
-        for one in value:
-            _gather(one, written, numbers)
-    elif isinstance(value, int):
-        numbers.add(int(value))
-    elif isinstance(value, str):
-        written.append(value)
-
-
-def _clock(written: str) -> set[str]:
-    """The numbers of a day or time as people read them; an end is the last minute of the day before."""
+def _compare_page(case: Case, given: bytes, revision: int) -> Line:
+    logs = [
+        SignedLog(
+            log.id,
+            log.head.size if log.head else 0,
+            log.head.root if log.head else b"",
+            log.keys,
+            _read_forms(case, log),
+        )
+        for log in case.logs.values()
+    ]
     try:
-        at = datetime.fromisoformat(written)
-        at = at.astimezone(_ZONE) if at.tzinfo else at
-        days = (at, at - timedelta(days=1))
-    except (ValueError, OverflowError):
-        return set()
-    numbers = {str(number) for day in days for number in (day.year, day.month, day.day)}
-    return numbers | {f"{at:%H}", f"{at:%M}", str(at.hour), "24", "00"}
+        expected = render_page((case.manifest or {})["of"], logs, revision)
+    except (*_MALFORMED, shape.Malformed):
+        return fault(
+            PAGE, "page_differs", line=1
+        )  # the application could not have rendered these facts either
+    pairs = enumerate(zip_longest(given.split(b"\n"), expected.split(b"\n")), 1)
+    line = next((number for number, (left, right) in pairs if left != right), None)
+    return Checked(1) if line is None else fault(PAGE, "page_differs", line=line)
+
+
+def _read_forms(case: Case, log: Log) -> Iterator[dict[str, Any]]:
+    for disclosure in case.record.disclosures(log.id, log.size):
+        if isinstance(disclosure.raw, bytes):
+            yield shape.mapping(shape.load(disclosure.raw))

@@ -1,0 +1,42 @@
+"""Collect the application's current labels and formats in the form that the readable page stores them."""
+
+from __future__ import annotations
+
+from micro_projects.disclosure.facts import part_words, places, view, words
+from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
+from micro_projects.verification.verifying.readable.vocabulary import load_revisions, load_vocabulary
+
+
+def find_changes() -> dict[str, str]:
+    """Return the entries that the latest revision lacks or words differently. Needs an application."""
+    stored = load_vocabulary(len(load_revisions()))
+    return {key: text for key, text in sorted(_collect_entries().items()) if stored.get(key) != text}
+
+
+def _collect_entries() -> dict[str, str]:
+    entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
+    entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
+    entries |= {f"label:{key}": label for key, label in words.LABELS.items()}
+    entries |= {f"keyed-by:{key}": codes for key, codes in words.MAPS.items()}
+    entries |= {f"part:{name}": label for name, label in part_words.NAMES.items()}
+    entries |= {f"part:{stem}": label % {"n": ""} for stem, label in part_words.NUMBERED.items()}
+    for position, labels in places.LABELS_AT.items():
+        entries |= {f"label:{position}:{key}": label for key, label in labels.items()}
+    for key, (yes, no) in words.BOOLEANS.items():
+        entries |= {f"boolean:{key}:True": yes, f"boolean:{key}:False": no}
+
+    formats = {
+        "money": words.MONEY,
+        "percent": places.SHARES,
+        "tenths": places.TENTHS,
+        "deadline": places.ENDS,
+    }
+    entries |= {f"format:{key}": name for name, keys in formats.items() for key in keys}
+    entries |= {f"format:{position}:{key}": "change" for position, key in places.CHANGES}
+
+    # Keys without a rank have rank 0 and are sorted by name.
+    entries |= {f"order:{key}": str(rank) for rank, key in enumerate(view.FIRST, -100)}
+    entries |= {f"order:{key}": str(rank) for rank, key in enumerate(view.LAST, 1)}
+    for position, columns in places.COLUMNS.items():
+        entries |= {f"order:{position}:{key}": str(rank) for rank, key in enumerate(columns, -200)}
+    return entries

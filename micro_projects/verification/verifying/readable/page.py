@@ -1,0 +1,225 @@
+"""Render the readable page of an evidence bundle: timeline, notices, ledger, objections and redactions."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from hashlib import sha256
+from html import escape
+from pathlib import Path
+from string import Template
+from typing import Any
+
+from micro_projects.disclosure.facts.own_parts import put_together
+from micro_projects.verification.verifying.readable.facts import (
+    FactRenderer,
+    format_instant,
+    format_money,
+    render_table,
+)
+from micro_projects.verification.verifying.readable.vocabulary import load_vocabulary
+
+TEMPLATE = Path(__file__).with_name("page.html")
+_REVISION = re.compile(rb'<meta name="page-revision" content="([1-9][0-9]{0,5})">')
+_BACKGROUND_KINDS = ("calendar.", "people.", "roll.", "log.", "uptime.")
+"""Kinds that the checks need but that are no part of a project's history."""
+_SHOWN_ELSEWHERE = ("notice", "period", "pack", "postings")
+
+
+@dataclass(frozen=True, slots=True)
+class SignedLog:
+    """One log of the bundle: its checkpoint, and the machine form of each disclosure in index order."""
+
+    code: str
+    size: int
+    root: bytes
+    keys: Sequence[bytes]
+    """The public keys that signed the checkpoint."""
+    forms: Iterable[Mapping[str, Any]]
+
+
+@dataclass(frozen=True, slots=True)
+class _Disclosure:
+    log: str
+    index: int
+    kind: str
+    subject: str
+    issued_at: datetime
+    sentence: str
+    facts: Mapping[str, Any]
+    files: Mapping[str, str]
+    """Media type by part name."""
+    redacted: Sequence[str]
+
+    @property
+    def link(self) -> str:
+        return f'<a href="logs/{escape(self.log)}/disclosures/{self.index}.json">第 {self.index} 条</a>'
+
+
+def read_revision(page: bytes) -> int | None:
+    """Return the vocabulary revision that a page names; None for a page from before pages could be regenerated."""
+    found = _REVISION.search(page, 0, 1024)
+    return int(found[1]) if found else None
+
+
+def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
+    """Return the page for `scope`, which is a project's code or ``PLACE/YEAR``."""
+    vocabulary = load_vocabulary(revision)
+    project = "" if "/" in scope else scope
+    every = [_read_form(log.code, form) for log in logs for form in log.forms]
+    history = [one for one in every if _is_history(one, project)]
+    background = [one for one in every if not _is_history(one, project)]
+    place, _, year = scope.partition("/")
+    page = Template(TEMPLATE.read_text(encoding="utf-8")).substitute(
+        revision=revision,
+        title=escape(
+            f"{project} {_find_title(every, project)}" if project else f"{place} {year}年民生微实事"
+        ),
+        count=len(history),
+        history="\n".join(_render_step(one, vocabulary) for one in history),
+        notices=_render_notices(every, vocabulary),
+        postings=_render_postings(every, vocabulary),
+        objections=_render_objections(every),
+        redactions=_render_list([one for one in every if one.kind == "redaction"])
+        or "<p>没有遮盖的内容。</p>",
+        checkpoints="\n".join(_render_checkpoint(log) for log in logs),
+        background=_render_list(background) or "<p>无。</p>",
+    )
+    return page.encode()
+
+
+def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
+    """Take only what the entry's hash covers, in an order that does not depend on the file."""
+    entry = json.loads(form["entry"])
+    names = sorted(line["name"] for line in json.loads(form["manifest"])["parts"])
+    parts = {name: form["parts"][name] for name in names if form["parts"].get(name) is not None}
+    texts = {name: part["text"] for name, part in parts.items() if "text" in part}
+    return _Disclosure(
+        log=log,
+        index=form["index"],
+        kind=entry["kind"],
+        subject=entry["subject"] or "",
+        issued_at=datetime.fromisoformat(entry["issued_at"]),
+        sentence=texts.get("text", "（这句话已依法遮盖）"),
+        facts=put_together(json.loads(texts.get("facts", "{}")), texts),
+        files={name: part["media"] for name, part in parts.items() if name not in texts},
+        redacted=[name for name in names if name not in parts],
+    )
+
+
+def _is_history(one: _Disclosure, project: str) -> bool:
+    subject_kind, _, code = one.subject.partition(":")
+    if project and subject_kind in ("proposal", "project"):
+        return f"{code}-".startswith(f"{project}-")
+    return not one.kind.startswith(_BACKGROUND_KINDS)
+
+
+def _find_title(every: Sequence[_Disclosure], project: str) -> str:
+    """Return the project's title as last disclosed, on its own or in a notice's list of proposals."""
+    for one in reversed(every):
+        listed = one.facts.get("proposals")
+        rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
+        records: list[Mapping[str, Any]] = [row for row in rows if row.get("proposal") == project]
+        if one.subject.partition(":")[2] == project:
+            records.append(one.facts)
+        for record in records:
+            text = record.get("text")
+            if title := record.get("title") or (text.get("title") if isinstance(text, dict) else None):
+                return str(title)
+    return ""
+
+
+def _name_kind(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
+    return escape(vocabulary.get(f"kind:{one.kind}", one.kind))
+
+
+def _name_part(name: str, vocabulary: Mapping[str, str]) -> str:
+    stem, _, number = name.partition("-")
+    label = vocabulary.get(f"part:{stem}")
+    return f"{label}{number}" if label else name
+
+
+def _render_step(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
+    code = escape(one.subject.partition(":")[2])
+    byline = [format_instant(one.issued_at), _name_kind(one, vocabulary), code, one.link]
+    html = f'<p class="soft">{" · ".join(filter(None, byline))}</p>\n<p>{escape(one.sentence)}</p>'
+    for name, media in one.files.items():
+        path = escape(f"logs/{one.log}/parts/{one.index}/{name}")
+        if media.startswith("image/"):
+            html += f'<img src="{path}" alt="{escape(_name_part(name, vocabulary))}">'
+        else:
+            html += f'<p class="soft"><a href="{path}">{escape(name)}</a></p>'
+    if one.redacted:
+        names = "、".join(_name_part(name, vocabulary) for name in one.redacted)
+        html += f'<p class="soft">已遮盖：{escape(names)}</p>'
+    facts = {key: value for key, value in one.facts.items() if key not in _SHOWN_ELSEWHERE}
+    if details := FactRenderer(vocabulary, one.kind).render_record(facts):
+        html += f"<details><summary>详细内容</summary>{details}</details>"
+    return f"<li>{html}</li>"
+
+
+def _render_notices(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
+    rows = []
+    for one in every:
+        period = one.facts.get("period")
+        if one.kind.startswith("notice.") and isinstance(period, dict):
+            ends = period.get("ends_at")
+            rows.append(
+                [
+                    f"{_name_kind(one, vocabulary)} {escape(str(one.facts.get('notice', '')))}<br>{one.link}",
+                    format_instant(one.issued_at),
+                    escape(str(period.get("days") or "没有公示期")),
+                    format_instant(datetime.fromisoformat(ends), is_deadline=True) if ends else "",
+                ]
+            )
+    return render_table(("公示", "发布时间", "工作日", "截止时间"), rows) if rows else "<p>暂无公示。</p>"
+
+
+def _render_postings(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
+    rows: dict[int, list[str]] = {}
+    for one in every:
+        listed = one.facts.get("postings")
+        if not one.kind.startswith("money.") or not isinstance(listed, list):
+            continue
+        for posting in listed:
+            accounts = [
+                escape(vocabulary.get(f"code:from:{posting[end]}", posting[end])) for end in ("from", "to")
+            ]
+            number, amount = int(posting["number"]), format_money(posting["fen"])
+            rows.setdefault(number, [str(number), format_instant(one.issued_at), *accounts, amount, one.link])
+    headings = ("序号", "日期", "转出科目", "转入科目", "金额", "公开记录")
+    return (
+        render_table(headings, [rows[number] for number in sorted(rows)]) if rows else "<p>暂无资金记录。</p>"
+    )
+
+
+def _render_objections(every: Sequence[_Disclosure]) -> str:
+    by_code: dict[str, list[_Disclosure]] = {}
+    for one in every:
+        if one.kind.startswith("objection.") and one.facts:
+            by_code.setdefault(str(one.facts.get("objection", "")), []).append(one)
+    sections = [f"<h3>{escape(code)}</h3>{_render_list(steps)}" for code, steps in by_code.items()]
+    return "\n".join(sections) or "<p>没有收到异议。</p>"
+
+
+def _render_list(listed: Sequence[_Disclosure]) -> str:
+    items = [
+        f"<li>{format_instant(one.issued_at)} {escape(one.sentence)} {one.link}</li>\n" for one in listed
+    ]
+    return f"<ul>{''.join(items)}</ul>" if items else ""
+
+
+def _format_fingerprint(key: bytes) -> str:
+    """Match the printed sheets. `tlog.note` is not imported, because it needs the cryptography package."""
+    return sha256(key).digest()[:16].hex(" ", 4)
+
+
+def _render_checkpoint(log: SignedLog) -> str:
+    lines = [("条目数", str(log.size)), ("根值", log.root.hex())]
+    lines += [("密钥指纹", _format_fingerprint(key)) for key in sorted(set(log.keys))]
+    listed = "".join(f'<div><dt>{label}</dt><dd class="hash">{value}</dd></div>' for label, value in lines)
+    body = f"<dl>{listed}</dl>" if log.size else "<p>没有签名：这本日志已经停用。</p>"
+    return f'<div class="box"><h3>日志 {escape(log.code)}</h3>{body}</div>'

@@ -1,0 +1,112 @@
+"""Any edit to a bundle's readable page fails verification, and published pages keep rendering as they did."""
+
+import hashlib
+import io
+import json
+import re
+from zipfile import ZipFile
+
+import pytest
+from verification.verifying.bench import with_manifest, zipped
+from verification.verifying.conftest import asked, found
+
+from makers.projects import Works
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.verification.evidence import bundle, vocabulary
+from micro_projects.verification.verifying.readable.page import SignedLog, render_page
+from micro_projects.verification.verifying.readable.vocabulary import load_revisions
+
+FORGERIES = {
+    "an amount replaced by another of its entry": (
+        r"<dd>(¥[\d,.]+)(</dd>.*?<dd>)(?!\1)(¥[\d,.]+)",
+        r"<dd>\3\2\3",
+    ),
+    "a notice backdated": (r"(</a></td><td>\d+年\d+月)\d+日", r"\g<1>1日"),
+    "a period changed": (r"<td>[35]</td>(<td>[^<]*24:00)", r"<td>7</td>\1"),
+    "a table deleted": (r"(?s)<table><caption>.*?</table>", ""),
+    "a reason rewritten": (r"(<dt>理由</dt><dd>)[^<]+", r"\1领导指定"),
+    "a row hidden by a style": (r"</style>", "details { display: none; }</style>"),
+    "the revision removed": (r'<meta name="page-revision"[^>]*>', ""),
+}
+
+
+@pytest.mark.founded
+def test_every_edit_of_the_page_fails(inside, clock, founded, tmp_path):
+    Works(inside, clock, founded).begin().to_execution()
+    sign_due(inside)
+    with ZipFile(io.BytesIO(b"".join(bundle.make("FT-LH/2026")))) as archive:
+        files = {name: archive.read(name) for name in archive.namelist()}
+    page = files["index.html"].decode()
+
+    def verify(text):
+        return asked(zipped(with_manifest(files | {"index.html": text.encode()}), tmp_path / "bundle.zip"))
+
+    status, report = verify(page)
+    assert status == 0, report["findings"]
+    assert ("readable", "page_words") not in found(report, "cannot")
+    for what, (pattern, replacement) in FORGERIES.items():
+        forged = re.sub(pattern, replacement, page, count=1)
+        assert forged != page, what
+        status, report = verify(forged)
+        assert (status, found(report)) == (1, {("readable", "page_differs")}), what
+    status, report = verify(re.sub(r'(page-revision" content=")\d+', r"\g<1>999", page))
+    assert (status, found(report)) == (1, {("readable", "page_newer")})
+
+
+def test_no_label_is_missing_from_the_vocabulary(app):
+    known = {key for revision in load_revisions() for key in revision}
+    assert vocabulary.find_changes().keys() <= known, "run scripts/page_vocabulary.py"
+
+
+def make_form(index, kind, facts, **parts):
+    entry = {"kind": kind, "subject": "project:FT-LH-2026-001", "issued_at": "2026-03-02T01:00:00Z"}
+    parts = {"text": {"text": "<b>一句话</b>"}, "facts": {"text": json.dumps(facts)}, **parts}
+    manifest = {"parts": [{"name": name} for name in parts]}
+    return {"index": index, "entry": json.dumps(entry), "manifest": json.dumps(manifest), "parts": parts}
+
+
+def render_sample():
+    notice = {
+        "notice": "FT-LH-2026-001-E1",
+        "title": "<i>坡道</i>",
+        "period": {"days": 3, "ends_at": "2026-03-05T16:00:00Z"},
+        "quotations": [{"fen": 123456, "name": {"part": "person-1"}, "text": "2026-13-45"}],
+        "retention_share": 300,
+        "satisfaction": 45,
+        "balances": {"pool": -5},
+        "days": {"2026-10-01": False},
+        "proposals": [{"vote": {"yes": 3}, "kind": "works", "until": "2026-03-05T16:00:00Z"}],
+    }
+    forms = [
+        make_form(0, "notice.E1", notice, **{"person-1": None, "photo-1": {"media": "image/jpeg"}}),
+        make_form(1, "money.pay", {"postings": [{"number": 1, "from": "pool", "to": "paid", "fen": 100}]}),
+        make_form(2, "objection.filed", {"objection": "Y1"}, minutes={"media": "application/pdf"}),
+        make_form(3, "redaction", {}),
+        make_form(4, "calendar.changed", {}),
+    ]
+    return render_page("FT-LH-2026-001", [SignedLog("QH", 5, bytes(32), [b"k" * 32], forms)], 1)
+
+
+def test_values_are_formatted_and_user_text_stays_text():
+    page = render_sample().decode()
+    for text in (
+        "¥1,234.56",
+        "-¥0.05",
+        "3%",
+        "4.5",
+        "2026年3月5日 周四 24:00",
+        "（已依法遮盖）",
+        "2026-13-45",
+    ):
+        assert text in page
+    assert "&lt;i&gt;坡道" in page
+    assert not re.search("<[bi]>", page)
+
+
+def test_the_first_revision_renders_as_it_was_published():
+    """If this fails, published bundles no longer verify: make the change depend on a new revision instead."""
+    first = json.dumps(load_revisions()[0], sort_keys=True).encode()
+    assert (
+        hashlib.sha256(first + render_sample()).hexdigest()
+        == "c00134a6659190cd84c8bda93ed9912f71427fcbacb5b79ebd53b4834720c90c"
+    )
