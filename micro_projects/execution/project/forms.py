@@ -271,7 +271,7 @@ class Reverse(Form):
     BY_BANK = SelectChoice("bank", _l("银行退回，钱还是要付给承接单位"))
 
     cause = RadioField(
-        _l("退款原因"),
+        _l("款项退回原因"),
         [chosen()],
         choices=[
             BY_BANK,

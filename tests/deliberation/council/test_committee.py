@@ -358,7 +358,7 @@ def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(
             assert "更早的会议" not in client.get(f"/c/{place}/council/committee").text
         done(convening_actions.cancel, council.moderator, council.convene(committee=True), "台风")
     page = client.get(f"/c/{place}/council/committee").text
-    assert (page.count("已取消"), "还没有开" in page) == (50, False)
+    assert (page.count("已取消"), "尚未召开" in page) == (50, False)
     assert f'<a href="/c/{place}/sessions">只列出最近50次：更早的会议' in page
 
 
@@ -381,5 +381,5 @@ def test_its_page_awaits_a_report_only_of_what_was_decided(
             council.declare()
         council.close()
     page = council.app.test_client().get("/c/FT-LH/council/committee").text
-    said = [words for words in ("还没有向议事会报告", "没有作出决定", "还没有开") if words in page]
+    said = [words for words in ("还没有向议事会报告", "没有作出决定", "尚未召开") if words in page]
     assert said == ["还没有向议事会报告" if how == "decided" else "没有作出决定"]

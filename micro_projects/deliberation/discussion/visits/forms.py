@@ -31,7 +31,7 @@ class PlanForm(Form):
     )
     leader = StringField(_l("谁带队"), [required(), at_most(60)], description=_l("姓名和身份，会公开。"))
     look_at = TextAreaField(
-        _l("踏勘内容"),
+        _l("查看要点"),
         [at_most(600)],
         description=_l("例如：管线从哪里过、晚上亮不亮。"),
         render_kw={"rows": 3},

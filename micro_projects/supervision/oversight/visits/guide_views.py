@@ -72,7 +72,7 @@ def _sheet(code: str, *, large: bool) -> Document:
     whole = page_queries.whole(code)
     about = whole.project
     parts = (
-        (_("踏勘内容"), guide_words.LOOK_AT[about.kind]),
+        (_("查看要点"), guide_words.LOOK_AT[about.kind]),
         (_("您可以"), guide_words.MAY),
         (_("请不要"), guide_words.NOT),
     )
