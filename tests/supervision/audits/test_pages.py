@@ -83,7 +83,7 @@ def test_the_auditor_sees_flags_with_figures(works: Watched, client) -> None:
     assert "贴着上限南段" not in page
     assert "另一件事" not in page  # many ask for all there is
     assert "FT-LH-2026-C1" in page  # never reported on the board
-    assert len(seen) <= 12, "\n".join(s[:150] for s in seen)
+    assert len(seen) <= 13, "\n".join(s[:150] for s in seen)
 
 
 def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) -> None:
@@ -129,7 +129,7 @@ def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, cl
     assert offered("/audit") == ["FT"]
     assert offered("/audit?place=FT") == ["FT-LH", "FT-XM"]
     assert offered("/audit?place=FT-LH") == []
-    assert "固定的15项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
+    assert "固定的16项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
     assert client.get("/audit?place=nowhere").status_code == 404
 
 
