@@ -125,12 +125,12 @@ def _needing(place: Place, who: Hit) -> Group:
 def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
     year = queries.open_year(place.id, now)
     if year is None:
-        yield Group(_("提案和附议"), [], _("现在没有开放的年度。"))
+        yield Group(_("提案和附议"), [], _("现在不在提案征集期。"))
         return
     cycle, window = year
     there = queries.proposals(who.entry)
     drafts = [
-        Way(_("继续写：%(title)s", title=one.title), f"/proposals/{one.code}/edit")
+        Way(_("继续填写：%(title)s", title=one.title), f"/proposals/{one.code}/edit")
         for one in there
         if one.state == "draft"
     ]
@@ -143,7 +143,7 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
         yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own)
     in_time = window.starts_at <= now and (window.ends_at is None or now < window.ends_at)
     new = url_for("proposals.new", place=place.code, year=cycle.year, resident=who.entry.code)
-    proposing = [Way(_("提一个提案"), new, until=window.ends_at)] if in_time else []
+    proposing = [Way(_("提交一个提案"), new, until=window.ends_at)] if in_time else []
     yield Group(_("提案"), [*proposing, *drafts], _("征集时间之外，不能提新的提案。"))
     yield Group(
         _("附议"),
@@ -188,7 +188,7 @@ def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
         yield Way(_("签到并发放现场码"), url, title, {"entry": entry}, round_.closes_at)
     if "letter_code" in allowed:
         url = url_for("voting.print_one", code=code)
-        yield Way(_("印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True)
+        yield Way(_("打印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True)
 
 
 def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
@@ -199,9 +199,9 @@ def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
         why = _("这位居民有任职，请找管理员办理。")
         return [Group(_("账号和名册"), [mend]), Group(_("开通账号、重设密码"), [], why)]
     slip = url_for("people.print_slip", place=place.code, token=who.token)
-    label = _("忘记密码：印一张新的开通单") if who.login else _("开通账号：印开通单")
+    label = _("忘记密码：打印一张新的激活单") if who.login else _("开通账号：打印激活单")
     ways = [Way(label, slip, fields={"seen": "1"}, file=True)]
     if slips.reached_by([who.entry.person_id]):
         url = url_for("people.send_code", place=place.code, token=who.token)
-        ways.append(Way(_("把开通码发到登记的手机"), url, fields={"seen": "1"}))
+        ways.append(Way(_("把激活码发到登记的手机"), url, fields={"seen": "1"}))
     return [Group(_("账号和名册"), [*ways, mend])]

@@ -65,7 +65,7 @@ def interested(subject_id: int) -> set[int]:
 
 OPEN_IT = N_("核对并启动%(year)d年度")
 PLAN_WAITS = N_("%(year)d年度等居民议事会表决")
-BEGIN_ONE = N_("%(place)s现在没有年度，居民还不能提案：筹备新年度")
+BEGIN_ONE = N_("%(place)s还没有启动本年度工作，居民还不能提案：筹备新年度")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:

@@ -96,7 +96,7 @@ def _usual(spoken: str) -> dict[str, Line]:
 def _as_usual(one: Input) -> Line:
     entry, usual = one.entry, _shown(one, _value(_USUAL, one))
     first = not one.part or next(iter(entry.parts)) == one.part
-    said = _("通常是%(value)s（%(source)s）", value=usual, source=usual_source(entry.name))
+    said = _("默认为%(value)s（%(source)s）", value=usual, source=usual_source(entry.name))
     return Line(one.name, _(entry.says) if first else "", said, "", False, _unit(entry), entry.when)
 
 

@@ -39,7 +39,7 @@ WORDS = {
     "vote_owed": N_("系统曾经打不开，投票时间还要顺延；顺延以后还可以投票。"),
     "counting": N_("投票已经截止，正在计票，等议事会确认。"),
     "decided": N_("投票结果正在公示，有不同意见可以提异议。"),
-    "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员看着办。"),
+    "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员全程监督。"),
     "ended": N_("本年度的提案和项目都办完了，账也结清了。"),
 }
 """What people read about today, by the reason a cycle stands where it does."""

@@ -74,7 +74,7 @@ def _show(plan: Plan, there: int) -> None:
         click.echo(_("已经有的任职和席位：%(count)d", count=there))
     for title, said, wrong in (
         (_("一人兼任不相容的角色"), format_warnings(plan.conflicts, now()), False),
-        (_("这样理解："), telling.remarks(plan.taken_as), False),
+        (_("识别结果："), telling.remarks(plan.taken_as), False),
         (_("没有登记："), telling.remarks(plan.left_out), False),
         (_("要改的地方："), telling.faults(plan.faults), True),
     ):
@@ -96,14 +96,14 @@ def _found(plan: Plan) -> None:
         named = {"place": made.district.name, "name": people.names([made.administrator])[made.administrator]}
     code = base32.grouped(drawn[made.administrator], code_rules.GROUP)
     click.echo(_("%(place)s已经建立。", **named))
-    click.echo(_("管理员%(name)s的开通码（只显示这一次）：%(code)s", code=code, **named))
+    click.echo(_("管理员%(name)s的激活码（只显示这一次）：%(code)s", code=code, **named))
     actions.add_rest(rest, made.administrator)
     settings = current_app.extensions["settings"]
     if settings.signer:
         sign_due(current_app._get_current_object())  # type: ignore[attr-defined]  # the log's first key is made here
     click.echo(
         _(
-            "启动程序（micro-projects serve），打开 %(url)s，输入开通码，自己设密码。",
+            "启动程序（micro-projects serve），打开 %(url)s，输入激活码，自己设密码。",
             url=f"{settings.base_url}/activate",
         )
     )

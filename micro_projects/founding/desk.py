@@ -13,7 +13,7 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
 HOLIDAYS = N_("导入%(year)s年的放假安排：现在的工作日历是暂定的")
-ACCOUNTS = N_("%(count)s位任职的人还没有账号：发给他们开通码，或者印开通单")
+ACCOUNTS = N_("%(count)s位任职的人还没有账号：发给他们激活码，或者打印激活单")
 ROLL = N_("导入%(place)s的居民名册")
 CYCLE = N_("%(place)s还没有年度：请召集人或者社区工作者规划第一个")
 OTHERS = N_("另有%(count)s个社区也还没有")

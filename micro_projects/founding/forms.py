@@ -22,8 +22,8 @@ class Open(Form):
     """The code that the terminal printed."""
 
     code = StringField(
-        _l("开启码"),
-        [required(_l("请输入开启码。")), at_most(30)],
+        _l("初始化码"),
+        [required(_l("请输入初始化码。")), at_most(30)],
         render_kw={"autocomplete": "off", "spellcheck": "false", "autocapitalize": "characters"},
     )
     submit = SubmitField(_l("继续"))
@@ -46,7 +46,7 @@ class Bring(Form):
         filters=[narrow],
     )
     token = HiddenField()
-    submit = SubmitField(_l("看看会建立什么"))
+    submit = SubmitField(_l("预览将要建立的内容"))
 
 
 class Typed(Form):
@@ -63,7 +63,7 @@ class Typed(Form):
     )
     name = StringField(_l("管理员的姓名"), [required(), at_most(40)])
     phone = TelField(_l("管理员的手机"), [required(), at_most(20)])
-    submit = SubmitField(_l("看看会建立什么"))
+    submit = SubmitField(_l("预览将要建立的内容"))
 
 
 class Found(Form):
@@ -92,14 +92,14 @@ class Add(Form):
 class Holidays(Form):
     """The State Council's notice, as it is published."""
 
-    year = IntegerField(_l("哪一年"), [InputRequired(_l("请填写年份。")), NumberRange(2020, 2199)])
+    year = IntegerField(_l("年份"), [InputRequired(_l("请填写年份。")), NumberRange(2020, 2199)])
     text = TextAreaField(
         _l("通知全文"),
         [required(), at_most(20_000)],
         description=_l("从中国政府网复制《国务院办公厅关于部分节假日安排的通知》，粘贴到这里。"),
         render_kw={"rows": 12},
     )
-    submit = SubmitField(_l("看看会改变什么"))
+    submit = SubmitField(_l("预览改动"))
 
 
 class CalendarFile(Form):

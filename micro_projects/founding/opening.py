@@ -35,7 +35,7 @@ def new_code() -> str:
 def invitation(address: str) -> str:
     """What the terminal says while there is no district: where to go, with which code."""
     return str(
-        _("这里还没有辖区。打开 %(url)s，输入开启码 %(code)s", url=f"{address}/start", code=new_code())
+        _("这里还没有辖区。打开 %(url)s，输入初始化码 %(code)s", url=f"{address}/start", code=new_code())
     )
 
 

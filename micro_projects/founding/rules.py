@@ -35,13 +35,13 @@ LENGTH, GROUP = 8, 4
 """Of the code that opens the first page: 34.8 random bits, ten wrong ones within a quarter hour."""
 MISTYPED = Refusal(
     "founding_mistyped",
-    N_("这个码有一个字抄错了，或者少抄、多抄了。"),
+    N_("激活码有误，可能输错、少输或多输了一个字符。"),
     N_("请对照启动程序的窗口再看一遍，一共%(length)d个字。"),
     422,
 )
 UNKNOWN_CODE = Refusal(
     "founding_unknown",
-    N_("不是现在的开启码。"),
+    N_("不是现在的初始化码。"),
     N_("程序每次启动都换一个新的，请看启动窗口里最后一次显示的那个。"),
     422,
 )
@@ -52,7 +52,7 @@ WAIT = Refusal(
     429,
 )
 NOT_OPEN = Refusal(
-    "founding_not_open", N_("要先输入开启码。"), N_("请打开首页，输入启动窗口里显示的码。"), 403
+    "founding_not_open", N_("要先输入初始化码。"), N_("请打开首页，输入启动窗口里显示的码。"), 403
 )
 
 SHOWN = 5

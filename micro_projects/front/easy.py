@@ -39,8 +39,8 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         acts += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]
     if who is None:
         acts.append(Act(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
-        acts.append(Act(_("第一次来"), _("开通账号，要用身份证和手机"), link("people.register")))
+        acts.append(Act(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
     elif who.unread:
-        acts.append(Act(_("查看消息"), _("有 %(n)d 封没有看", n=who.unread), link("letters.inbox")))
+        acts.append(Act(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
     acts.append(Act(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
     return {"first": first, "acts": acts}

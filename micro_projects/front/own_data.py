@@ -105,7 +105,7 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
             }
             for h in people.holdings(who.id, now)
         ],
-        _("办过的事"): [
+        _("办理记录"): [
             {_("时间"): at.isoformat(), _("事项"): act, _("编号"): code} for at, act, code in _acts(who.id)
         ],
         _("草稿"): _drafts(who.id),

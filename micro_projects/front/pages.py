@@ -249,11 +249,11 @@ SEARCHED = {
 THINGS = ("proposal", "project", "services", "duties")
 FIRST = 5
 HELP = (
-    ("密码 登录 账号 动态码 验证码 激活 开通", N_("第一次来，或者忘记密码"), "people.register"),  # zh only
+    ("密码 登录 账号 动态码 验证码 激活 开通", N_("注册 · 忘记密码"), "people.register"),  # zh only
     ("代办 窗口 不会上网 帮忙 地址 电话", N_("不方便上网：社区窗口代办"), "front.help_page"),  # zh only
     ("名册 登记 搬家 户号 改名 手机号", N_("我在名册上的登记"), "people.roll_check"),  # zh only
     ("附议", N_("附议：邻居提的事您也想办，在提案页上按“附议”"), "front.home"),  # zh only
-    ("来信 通知 短信", N_("消息"), "letters.inbox"),  # zh only
+    ("消息 来信 通知 短信", N_("消息"), "letters.inbox"),  # zh only
 )
 """Words for which the program's own pages are the answer."""
 

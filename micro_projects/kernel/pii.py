@@ -10,7 +10,7 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 HAS_CONTACT = Refusal(
     "public_contact",
     N_("这段话会公开，里面有手机号码或者证件号码：%(number)s。"),
-    N_("请把它去掉再提交；写的内容都还在。"),
+    N_("请删除后再提交；已填写的内容仍然保留。"),
     422,
 )
 RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")

@@ -43,7 +43,7 @@ NO_BACKUP = Refusal("no_backup", N_("这个文件夹里没有备份。"), N_("�
 NOTHING_THERE = Refusal(
     "nothing_to_back_up",
     N_("这个数据库是空的，没有备份。"),
-    N_("请核对 MICRO_PROJECTS_HOME 和 MICRO_PROJECTS_DATABASE_URL：要和正在运行的程序用的一样。"),
+    N_("请核对 MICRO_PROJECTS_HOME 和 MICRO_PROJECTS_DATABASE_URL：要和正在运行的系统用的一样。"),
 )
 NOT_WHOLE = Refusal("not_whole", N_("备份不完整，没有恢复：%(what)s"), N_("请换一份备份。"))
 

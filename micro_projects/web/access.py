@@ -16,7 +16,7 @@ from micro_projects.web.security import came_from, if_a_page
 
 NOT_ALLOWED = Refusal(
     "not_allowed",
-    N_("这一步不由您的角色办理。"),
+    N_("您的角色无权办理这一步。"),
     N_("如果您认为应当可以，请联系社区管理员核对您的角色、所在辖区和任期。"),
     403,
 )

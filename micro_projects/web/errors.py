@@ -24,7 +24,7 @@ from micro_projects.web.security import came_from, pressed_here
 from micro_projects.web.transactions import ACTED
 
 NOT_FOUND = Refusal(
-    "not_found", N_("没有这个页面，或者它不对外公开。"), N_("请检查网址，或从首页、搜索重新查找。"), 404
+    "not_found", N_("没有这个页面，或者它不对外公开。"), N_("请检查网址，或返回首页重新搜索。"), 404
 )
 EXPIRED_FORM = Refusal(
     "expired_form",
@@ -45,12 +45,10 @@ TOO_LARGE = Refusal(
     413,
 )
 WRONG_METHOD = Refusal("wrong_method", N_("这个网址不能这样访问。"), N_("请从页面上的按钮办理。"), 405)
-BAD_REQUEST = Refusal(
-    "bad_request", N_("请求的内容读不懂，什么也没有改动。"), N_("请返回上一页，刷新后再试。"), 400
-)
+BAD_REQUEST = Refusal("bad_request", N_("请求无效，什么也没有改动。"), N_("请返回上一页，刷新后再试。"), 400)
 BROKEN = Refusal(
     "broken",
-    N_("系统出了故障，这一步没有办成，什么也没有改动。"),
+    N_("系统出现故障，操作失败，什么也没有改动。"),
     N_("请稍后再试；如仍不行，请打社区电话，由工作人员代办。"),
     500,
 )

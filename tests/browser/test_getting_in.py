@@ -29,10 +29,10 @@ def test_scanned_chosen_seen_and_in(page: Page, app: Flask) -> None:
     assert page.input_value("#code") == drawn[person.id]
     assert "#" not in page.url
     page.get_by_role("button", name="下一步").click()
-    page.get_by_label("让我看见密码").check()
+    page.get_by_label("显示密码").check()
     page.fill("#password", OWN)
     assert page.get_attribute("#password", "type") == "text"
-    page.get_by_role("button", name="就用这个密码").click()
+    page.get_by_role("button", name="确认密码并继续").click()
     login = page.locator(".big-code").inner_text()
     page.context.clear_cookies()
     page.goto("/sign-in")

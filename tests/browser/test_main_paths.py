@@ -55,11 +55,11 @@ def test_a_resident_drafts_submits_and_gets_a_receipt_and_a_neighbour_seconds(
     author = person("proposing", "resident50" if script else "resident51", script=script).new_page()
     title = f"公交站加装雨棚{'甲' if script else '乙'}"
     author.goto("/")
-    author.get_by_role("link", name="去提提案").click()
+    author.get_by_role("link", name="我要提案").click()
     assert author.url.endswith(NEW)
     write(author, title)
     author.get_by_role("button", name="下一步：看相似提案").click()
-    assert author.get_by_role("heading", level=1).inner_text() == "提交前看一看"
+    assert author.get_by_role("heading", level=1).inner_text() == "提交前确认"
     author.get_by_role("button", name="提交提案").click()
     assert author.get_by_role("heading", level=1).inner_text() == "提案已收到"
     code = re.search(r"FT-LH-2026-\d{3}", author.inner_text("main"))

@@ -285,7 +285,7 @@ def test_whose_seat_is_gone_reads_why(works: Watched, phone: Page, line: Line) -
         seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
     line.restore()
     said(phone, "提交失败")
-    assert "不由您的角色办理" in phone.inner_text("[data-waiting]")
+    assert "您的角色无权办理" in phone.inner_text("[data-waiting]")
     phone.get_by_role("button", name="删除").click()
     phone.get_by_role("button", name="确定永久删除").click()
     phone.wait_for_function("() => document.querySelector('[data-waiting]').hidden")

@@ -112,7 +112,7 @@ def test_a_worker_searches_opens_and_seconds_in_three_presses(client, story):
         page = client.get(opened.headers["Location"]).get_data(as_text=True)
     assert len(asked) <= 12
     proposal = db.session.scalars(select(Proposal)).one()
-    for said in ("提一个提案", proposal.title, "现在没有投票", "印开通单", "更正信息"):
+    for said in ("提交一个提案", proposal.title, "现在没有投票", "打印激活单", "更正信息"):
         assert said in page, said
     assert name not in page
     done = client.post(f"{opened.headers['Location']}/second", data={"proposal": proposal.code})
@@ -269,7 +269,7 @@ def test_an_administrator_who_is_no_worker_is_offered_the_account_and_the_roll_a
     sign_in(client, "admin")
     code = db.session.scalars(select(Proposal)).one().code
     page = client.get(f"{COUNTER}/{of(200)[0].code}").text
-    assert ("印开通单" in page, "更正信息" in page) == (True, True)
+    assert ("打印激活单" in page, "更正信息" in page) == (True, True)
     assert ("resident=" in page, "/second" in page) == (False, False)
     assert "/counter/seconds" not in client.get(COUNTER).text
     assert client.post(COUNTER, data={"q": code}).location == f"/proposals/{code}"
@@ -299,9 +299,9 @@ def test_a_slip_for_somebody_in_office_is_offered_to_the_administrator_alone(cli
     page = f"{COUNTER}/{people.entry_of(story.as_('council01').id).code}"
     sign_in(client)
     seen = client.get(page).text
-    assert ("开通单" in seen, "请找管理员" in seen, "更正信息" in seen) == (False, True, True)
+    assert ("激活单" in seen, "请找管理员" in seen, "更正信息" in seen) == (False, True, True)
     sign_in(client, "admin")
-    assert "印一张新的开通单" in client.get(page).text
+    assert "印一张新的激活单" in client.get(page).text
 
 
 def test_every_proposal_that_seeks_seconds_is_offered(client, story):

@@ -227,14 +227,14 @@ def test_the_usual_rules_are_in_the_language_of_who_asks(client, founded):
     for lang in ("en", "zh", "en"):
         page = client.get(NEW, headers={"Accept-Language": lang}).text
         hint = re.search(r'id="seconders-hint">(.*?)</p>', page)[1]
-        assert ("通常是" in hint) == (lang == "zh")
+        assert ("默认为" in hint) == (lang == "zh")
 
 
 def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
     sign_in(client, "moderator")
-    assert "莲花社区现在没有年度" in client.get("/desk").get_data(as_text=True)
+    assert "莲花社区还没有启动本年度" in client.get("/desk").get_data(as_text=True)
     assert plan(client, quorum="100").status_code == 303
-    assert "现在没有年度" not in client.get("/desk").get_data(as_text=True)
+    assert "还没有启动本年度" not in client.get("/desk").get_data(as_text=True)
     with app.app_context(), act() as now:
         cycle = queries.cycle("FT-LH", 2026)
         actions.decided(cycle.id, carried=False, by=founded.actor("moderator", now), now=now)

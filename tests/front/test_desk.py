@@ -62,7 +62,7 @@ def test_in_order_with_what_blocks(client, founded, some_items):
 def test_an_empty_desk_says_what_comes(client, founded):
     sign_in(client, "finance")
     page = client.get("/desk").get_data(as_text=True)
-    assert "现在没有等您办的事" in page
+    assert "暂无待办事项" in page
     assert "年度启动以后" in page
 
 
@@ -70,7 +70,7 @@ def test_whose_term_has_ended_is_not_told_that_no_cycle_runs(inside, founded, cl
     cycles.opened(founded, clock.now())
     leaves(founded, "moderator", "moderator")
     page = Visits(inside, clock).sees("moderator", "/desk")
-    assert "还没有在办的年度" not in page
+    assert "还没有启动本年度" not in page
     assert "您现在没有任职" in page
 
 
@@ -84,7 +84,7 @@ def test_who_works_in_a_grid_sees_their_communitys_cycle(inside, founded, clock)
     cycles.opened(founded, clock.now())
     leaves(founded, "committee", "committee")
     takes_office(founded, "committee", "worker", "FT-LH-G1")
-    assert "看本年度接下来的日程" in Visits(inside, clock).sees("committee", "/desk")
+    assert "查看本年度接下来的日程" in Visits(inside, clock).sees("committee", "/desk")
 
 
 def test_a_cycle_is_not_hidden_by_communities_that_have_none(inside, founded, clock):
@@ -94,7 +94,7 @@ def test_a_cycle_is_not_hidden_by_communities_that_have_none(inside, founded, cl
             add_place(
                 CLOCK_ACTOR, places.place("FT"), "community", f"FT-A{number}", f"新{number}社区", "New", now
             )
-    assert "看本年度接下来的日程" in Visits(inside, clock).sees("finance", "/desk")
+    assert "查看本年度接下来的日程" in Visits(inside, clock).sees("finance", "/desk")
 
 
 def test_a_visitor_is_asked_to_sign_in(client, founded):
@@ -132,6 +132,6 @@ def test_small_addresses(client, founded):
 def test_language_and_size_are_kept_and_lead_back(client, founded):
     answer = client.post("/preferences", data={"lang": "en", "next": "/help"})
     assert answer.headers["Location"] == "/help"
-    assert "Help in person" in client.get("/help").get_data(as_text=True)
+    assert "Assisted service" in client.get("/help").get_data(as_text=True)
     client.post("/preferences", data={"size": "large", "next": "https://evil.example"})
     assert 'data-size="large"' in client.get("/").get_data(as_text=True)

@@ -28,7 +28,7 @@ def text_of(answer):
 
 def test_home_says_that_nothing_began_and_names_the_communities(client, founded):
     page = text_of(client.get("/"))
-    assert "现在还没有社区开始新的年度" in page
+    assert "目前还没有社区启动新年度" in page
     assert "莲花社区" in page
     assert "香梅社区" in page
 

@@ -76,7 +76,7 @@ def test_other_words_for_the_same_thing_and_the_thing_before_its_notice(filled, 
     page = client.get("/search?q=夜灯").text
     assert page.index("/proposals/A-1") < page.index("/notices/N-1")
     assert page.count("/proposals/A-1") == 1
-    assert "第一次来，或者忘记密码" in client.get("/search?q=忘记密码").text
+    assert "注册 · 忘记密码" in client.get("/search?q=忘记密码").text
 
 
 def test_narrowed_by_kind_place_and_key(filled):

@@ -80,7 +80,7 @@ def opening(stage: Stage, year: Year) -> None:
     meeting.decide_all(stage, code, lambda text: (14, 1, 1))
     stage.by("moderator").submit(f"/sessions/{code}/chair", "/close")
     meeting.sign(stage, code, "142536")
-    says(refused(stage, "worker1", f"{BASE}/open", f"{BASE}/open"), "不由您的角色")
+    says(refused(stage, "worker1", f"{BASE}/open", f"{BASE}/open"), "您的角色无权办理")
     stage.by("officer").submit(f"{BASE}/open")
 
 
@@ -103,7 +103,7 @@ def proposals(stage: Stage, year: Year) -> tuple[str, str]:
 def disclosure(stage: Stage, year: Year, first: str, second: str) -> None:
     """P4 to P6: no screening by a resident; nothing deliberated before D1 is over, or while it is objected to."""
     path = f"/proposals/{first}/screening"
-    says(refused(stage, "resident03", path, path), "不由您的角色")
+    says(refused(stage, "resident03", path, path), "您的角色无权办理")
     stage.go(year._at("proposing_to", 10) + timedelta(days=1))
     for code in (first, second):
         proposing.screen(stage, code, reason="要件齐全，不在负面清单内。")
@@ -156,7 +156,7 @@ def approval(stage: Stage, first: str) -> None:
     stage.until(lambda: proposing.is_posted(stage, "FT-LH-2026-D3"), 10, "D3")
     says(refused(stage, "officer", path, path, **fields), "公示还")
     proposing.see_through(stage, "FT-LH-2026-D3")
-    says(refused(stage, "worker1", path, path, **fields), "不由您的角色")
+    says(refused(stage, "worker1", path, path, **fields), "您的角色无权办理")
     resolving.approve(stage, first, 1)
 
 
@@ -273,7 +273,7 @@ def payment(stage: Stage, work: executing.Work) -> None:
     )
     path = f"/projects/{work.code}/payments/2"
     says(refused(stage, "finance", path, f"{path}/release"), "核对")
-    says(refused(stage, work.contractor, path, f"{path}/verify"), "不由您的角色")
+    says(refused(stage, work.contractor, path, f"{path}/verify"), "您的角色无权办理")
     stage.by("admin").submit(
         "/people/FT",
         **{

@@ -141,7 +141,7 @@ def test_a_draft_sent_too_late_is_not_called_kept(story: Story, client: Client) 
     assert client.post(f"/proposals/{saved}/submit").headers["Location"] == f"/proposals/{saved}"
     page = client.get(f"/proposals/{saved}").text
     assert "不再往下办" in page
-    assert "继续写" not in page
+    assert "继续填写" not in page
 
 
 def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, client: Client) -> None:
@@ -158,7 +158,7 @@ def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, clien
     )
     assert client.get(f"/proposals/{code}").status_code == 404, "only its author reads it"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
-    assert "接着写" not in client.get(f"/proposals/{code}").text
+    assert "继续填写" not in client.get(f"/proposals/{code}").text
     opened(story.founded, story.now, year=2027)
     story.clock.forward(timedelta(days=14))
     page = client.get(f"/proposals/{code}").text

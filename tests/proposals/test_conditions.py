@@ -281,7 +281,7 @@ def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story,
     filled = {"party": "committee", "who": "三号院业委会", "site": "三号楼前", "signed_by": "王某某"}
     document = {"document": (BytesIO(picture(here, 1)), "a.jpg")}
     refused = client.post(here, data={**filled, **document, "signed_on": "2027-01-05"})
-    assert "已经收到，不用再选一次" in refused.text
+    assert "已上传，不用再选" in refused.text
     again = Page(here, refused.status_code, refused.text).form("/consent").values
     assert client.post(here, data={**again, "signed_on": "2026-01-05"}).status_code == 303
     kept = files.named()[-1]

@@ -288,4 +288,4 @@ def test_the_form_names_the_cap_of_each_kind(
     caps = {"service": 200_000_00, "goods": 80_000_00, "works": 400_000_00}
     Story(inside, clock, founded).begin(Pack(caps=caps))
     sign_in(client, "resident01")
-    assert "货物最多¥80,000" in client.get(f"{LIST}/new").text
+    assert "货物类不超过¥80,000" in client.get(f"{LIST}/new").text

@@ -95,7 +95,7 @@ def test_while_typing_each_is_offered_with_its_way_on(story: Story, client: Clie
     assert client.get(asked).status_code == 302
     _signed_in(client, "resident05")
     page = client.get(asked).text
-    assert "接着写这份草稿" in page
+    assert "继续填写这份草稿" in page
     assert f'href="/proposals/{proposal.code}"' in page
     assert "看全文、附议" in page
     assert "1 人附议" in page or "0 人附议" in page
@@ -120,11 +120,11 @@ def test_somebody_asks_no_more_often_than_typing_does(story: Story, client: Clie
     ("state", "open_", "way"),
     [
         ("submitted", True, "看全文、附议"),
-        ("submitted", False, "看后来怎样了"),
+        ("submitted", False, "查看结果"),
         ("deliberating", True, "去讨论"),
-        ("on_ballot", True, "看办到哪一步"),
-        ("not_seconded", True, "看后来怎样了"),
-        ("approved", False, "看后来怎样了"),
+        ("on_ballot", True, "查看进展"),
+        ("not_seconded", True, "查看结果"),
+        ("approved", False, "查看结果"),
     ],
 )
 def test_what_became_of_it_says_what_to_do(story: Story, state: str, open_: bool, way: str) -> None:

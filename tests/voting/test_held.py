@@ -59,7 +59,7 @@ def test_one_left_off_the_ballot_says_why(story, client):
     why = f"定投票名单时，异议{code}还没有办结，所以顺延。"
     assert why in client.get(address).get_data(as_text=True)
     assert lede(client, f"{address}/conditions") == f"四项都已具备。{why}"
-    assert "was still open when the list" in lede(client, f"{address}/conditions", "en")
+    assert "was still open when the ballot was fixed" in lede(client, f"{address}/conditions", "en")
 
 
 @pytest.mark.each_database

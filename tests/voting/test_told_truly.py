@@ -239,10 +239,10 @@ def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees)
     story.open_cycle()
     with act() as now:
         journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
-    assert "还没有在办的年度" in sees("moderator", "/c/FT-LH/2026")
+    assert "还没有启动本年度" in sees("moderator", "/c/FT-LH/2026")
     story.year = 2027
     story.open_cycle()
-    assert "还没有在办的年度" not in sees("moderator", "/c/FT-LH/2026")
+    assert "还没有启动本年度" not in sees("moderator", "/c/FT-LH/2026")
 
 
 def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client) -> None:

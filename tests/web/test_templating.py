@@ -26,8 +26,8 @@ def test_a_value_stays_text_in_macros_and_loops(said):
 
 def test_in_the_readers_language(said):
     english = said(["Li", "Wang"], "lang=en")
-    assert "1 person has not heard yet." in english
-    assert "2 people have not heard yet." in english
+    assert "1 person has not been notified yet." in english
+    assert "2 people have not been notified yet." in english
 
 
 @pytest.mark.parametrize("cookie", ["", "lang=en"])

@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.seeded, pytest.mark.xdist_group("played")]
 
 def test_five_plain_links_with_what_is_open(client: Client) -> None:
     page = client.get("/c/FT-LH").get_data(as_text=True)
-    part = page.split("社区的五件事")[1].split("</dl>")[0]
+    part = page.split("社区常用服务")[1].split("</dl>")[0]
     desks = re.findall(r'<dt>(.+?)</dt><dd><a href="(.+?)">(.+?)</a>', part)
     assert [name for name, _url, _words in desks] == [
         "议事决策",

@@ -9,7 +9,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
-PRINT = N_("%(place)s：%(number)s 位居民收不到通知，请印通知条送去")
+PRINT = N_("%(place)s：%(number)s 位居民收不到通知，请打印通知条送去")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:

@@ -12,7 +12,7 @@ from micro_projects.web.forms import Form, at_most, narrow
 class Choose(Form):
     """Channel, its address where the roll has none, and how much."""
 
-    channel = RadioField(_l("通知发到哪里"), [Optional()])
+    channel = RadioField(_l("通知设置"), [Optional()])
     mail = StringField(
         _l("电子邮箱"),
         [
@@ -27,4 +27,4 @@ class Choose(Form):
         [Optional(), at_most(64), Regexp(r"\w[\w.@-]*$", message=_l("账号里只有字母、数字、点和横线。"))],
         description=_l("不知道的，请问单位的企业微信管理员。"),
     )
-    least = RadioField(_l("通知哪些事"), [Optional()], coerce=int)
+    least = RadioField(_l("通知范围"), [Optional()], coerce=int)

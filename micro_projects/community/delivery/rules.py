@@ -18,10 +18,10 @@ ROBOT, GROUP = "robot", N_("企业微信群")
 PAPER, SLIP = "paper", N_("通知条")
 """Slips for whom none of them reaches."""
 STATES = {
-    "waiting": N_("等着发送"),
-    "sent": N_("已经送出"),
-    "given_up": N_("没有送到"),
-    "late": N_("过时没有发"),
+    "waiting": N_("待发送"),
+    "sent": N_("已发送"),
+    "given_up": N_("未送达"),
+    "late": N_("已过期，未发送"),
 }
 PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
 """After each try that failed for a reason that may pass; then it is given up."""
@@ -33,10 +33,8 @@ BEGAN = "began"
 """The first occasion of something that people are reminded of later."""
 ANNOUNCED = "announcement"
 """Among the facts of what everybody is told: its key, by which a message that waited is known to be outdated."""
-PRIVATE = N_("有一件只给您本人看的事，请登录查看消息；没有账号的，请凭当时的编号或查询码查看。")
-PRIVATE_UNTIL = N_(
-    "有一件只给您本人看的事，请在%(due)s前登录查看消息；没有账号的，请凭当时的编号或查询码查看。"
-)
+PRIVATE = N_("您的申请有新进展，请登录查看消息；没有账号的，请凭当时的编号或查询码查看。")
+PRIVATE_UNTIL = N_("您的申请有新进展，请在%(due)s前登录查看消息；没有账号的，请凭当时的编号或查询码查看。")
 SENT_ON = 50
 """To about so many people one act sends their letters on."""
 APART = 4
@@ -54,11 +52,11 @@ SLIPS = 200
 
 PRINTED_ALREADY = Refusal(
     "notice_slips_printed",
-    N_("这些通知条已经印过，没有再印。"),
-    N_("请刷新页面；没印好的，在“印过的”里再印那一份。"),
+    N_("这些通知条已经打印过，没有再打印。"),
+    N_("请刷新页面；没打印好的，在“打印过的”里再打印那一份。"),
 )
 NO_SUCH_OCCASION = Refusal(
-    "no_such_occasion", N_("这个通知已经过时，不用再印。"), N_("请刷新页面，看现在要印哪些。")
+    "no_such_occasion", N_("这个通知已经过时，不用再打印。"), N_("请刷新页面，看现在要打印哪些。")
 )
 NO_ADDRESS = Refusal(
     "no_address", N_("这个方式还缺您的地址或者号码。"), N_("请填写以后再保存，或者换一种方式。"), 422

@@ -37,7 +37,7 @@ def choose() -> Any:
     )
     form.channel.choices = [
         *(SelectChoice(channel, _said(channel, phone)) for channel in open_ if channel != "sms" or phone),
-        SelectChoice("", _("不发，只在这里查看消息")),
+        SelectChoice("", _("不发送，只在站内查看消息")),
     ]
     form.least.choices = [SelectChoice(weight, _(words)) for weight, words in WEIGHTS.items()]
 

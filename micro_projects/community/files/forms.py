@@ -98,7 +98,7 @@ class AltField(StringField):  # type: ignore[misc]
     """What a photo shows, in words: must be filled when the field named `of` holds a file."""
 
     def __init__(self, label: Any = None, *, of: str, **kwargs: Any) -> None:
-        kwargs.setdefault("description", _l("用一句话写出照片拍的是什么，看不见图片的人要靠它。"))
+        kwargs.setdefault("description", _l("用一句话写出照片拍的是什么，供读屏软件使用。"))
         super().__init__(label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS), public], **kwargs)
         self.of = of
         self._beside = kwargs.get("_form")

@@ -39,7 +39,7 @@ class ChangePassword(Form):
     """The old and the new password."""
 
     old = PasswordField(
-        _l("现在的密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
+        _l("当前密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
     )
     new = PasswordField(
         _l("新密码（至少 12 个字）"), [required(), at_most(256)], render_kw={"autocomplete": "new-password"}
@@ -63,7 +63,7 @@ class SetUpTwoStep(Form):
     secret = HiddenField()
     code = StringField(_l("手机上显示的六位动态码"), [required(), at_most(20)], render_kw=_CODE)
     password = PasswordField(
-        _l("现在的密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
+        _l("当前密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
     )
     submit = SubmitField(_l("开启两步验证"))
 

@@ -18,4 +18,4 @@ class ImportMap(Form):
         description=_l("GeoJSON，不超过 200 kB，WGS-84 坐标。页面报错后要重新选择一次。"),
         render_kw={"accept": ".geojson,.json,application/geo+json"},
     )
-    submit = SubmitField(_l("看看这张地图"))
+    submit = SubmitField(_l("预览地图"))

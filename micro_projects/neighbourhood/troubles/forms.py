@@ -113,7 +113,7 @@ class Urgent(Form):
     kind = SelectField(
         _l("哪一类"), [chosen()], choices=[SelectChoice(key, _l(word)) for key, word in KINDS.items()]
     )
-    estimate = MoneyField(_l("最多花多少"), [required()], description=_l("从应急预备金里出。"))
+    estimate = MoneyField(_l("费用上限"), [required()], description=_l("从应急预备金里出。"))
 
 
 class Part(Form):

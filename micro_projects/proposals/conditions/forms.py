@@ -25,7 +25,7 @@ class AspectForm(Form):
         csrf = False
 
     likelihood = SelectField(
-        _l("会不会出事"),
+        _l("发生的可能性"),
         [required(_l("请选择一项；不涉及的选“不涉及”。"))],
         choices=[
             SelectChoice("", _l("请选择")),
@@ -34,7 +34,7 @@ class AspectForm(Form):
         ],
     )
     severity = SelectField(
-        _l("影响有多大"),
+        _l("影响程度"),
         [Optional()],
         choices=[
             SelectChoice("0", _l("（不涉及的不用选）")),
@@ -42,9 +42,9 @@ class AspectForm(Form):
         ],
         default="0",
     )
-    affected = StringField(_l("影响谁"), [Optional(), at_most(200), public])
-    harm = StringField(_l("会出什么事"), [Optional(), at_most(400), public])
-    measure = StringField(_l("怎么防"), [Optional(), at_most(400), public])
+    affected = StringField(_l("影响对象"), [Optional(), at_most(200), public])
+    harm = StringField(_l("可能出现的问题"), [Optional(), at_most(400), public])
+    measure = StringField(_l("防范措施"), [Optional(), at_most(400), public])
 
     earlier: Aspect | None = None
     """What the form began with: those words may be left standing."""
@@ -56,7 +56,7 @@ class AspectForm(Form):
         new = [not adds_nothing(one.data, *standing) for one in (self.affected, self.harm, self.measure)]
         weighed = self.severity.data in map(str, SEVERITIES)
         if field.data == "0" and (any(new) if weighed else all(new)):
-            raise StopValidation(_l("下面写了风险，请选会不会出事；确实不涉及的，请清空下面写的话。"))
+            raise StopValidation(_l("下面写了风险，请选发生的可能性；确实不涉及的，请清空下面写的话。"))
 
     def aspect(self, name: str) -> Aspect:
         """What was filled in; what does not apply keeps no words."""
@@ -114,9 +114,9 @@ class _DocumentForm(Form):
         description=_l("对方提出的条件；不涉及场地的，写明为什么。会公开，不要写个人的电话、住址。"),
     )
     signed_by = StringField(
-        _l("谁签的字"), [Optional(), at_most(80)], description=_l("照文件上的签名填写，不公开。")
+        _l("签字人"), [Optional(), at_most(80)], description=_l("照文件上的签名填写，不公开。")
     )
-    signed_on = DateField(_l("哪天签的"), [Optional()])
+    signed_on = DateField(_l("签署日期"), [Optional()])
     document = UploadField(
         _l("盖章或签字的文件"),
         [Optional()],
@@ -128,7 +128,7 @@ class ConsentForm(_DocumentForm):
     """The owner's consent."""
 
     party = RadioField(
-        _l("场地归谁管"), [chosen()], choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items()]
+        _l("场地权利人或管理单位"), [chosen()], choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items()]
     )
     who = StringField(
         _l("单位名称"), [required(), at_most(80)], description=_l("不涉及场地的，写“无”。会公开。")
@@ -140,7 +140,7 @@ class MaintainerForm(_DocumentForm):
     """The maintainer's word."""
 
     party = RadioField(
-        _l("谁来管养"),
+        _l("管养单位"),
         [chosen()],
         choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items() if k != "none"],
     )
@@ -161,5 +161,5 @@ class TakeBackForm(Form):
     """Why a written word is taken back."""
 
     reason = TextAreaField(
-        _l("为什么收回"), [required(), at_most(1000)], description=_l("照对方的书面说明写，会公开。")
+        _l("收回原因"), [required(), at_most(1000)], description=_l("照对方的书面说明写，会公开。")
     )

@@ -96,7 +96,7 @@ HEARING_NEEDED = Refusal(
 RISK_UNMET = Refusal(
     "risk_unmet",
     N_("没有对这一版文本有效的风险评估，不能审定立项。"),
-    N_("风险评估在列入投票以前完成；没有它，任何人都不能放行。"),
+    N_("风险评估在列入投票以前完成；没有它，不能进入下一步。"),
 )
 DOCUMENT_NEEDED = Refusal(
     "document_needed",

@@ -14,6 +14,4 @@ class ProposalPhotoForm(Form):
     """One picture; who leaves its words out has those of the title."""
 
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
-    shows = StringField(
-        _l("照片里是什么"), [at_most(ALT_CHARACTERS), public], description=_l("看不见图的人听这句话。")
-    )
+    shows = StringField(_l("照片说明"), [at_most(ALT_CHARACTERS), public], description=_l("供读屏软件朗读。"))

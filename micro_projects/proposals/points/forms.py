@@ -24,7 +24,7 @@ class PointForm(Form):
     y = IntegerField(validators=[Optional()], filters=[within_reach])
     width = IntegerField(validators=[Optional()])
     grid = RadioField(_l("在哪个网格"), [Optional()])
-    off = SubmitField(_l("从地图上拿掉"))
+    off = SubmitField(_l("从地图上移除"))
 
     def shown_size(self) -> int:
         """How wide the picture is to be drawn: as asked, else small enough for every phone."""

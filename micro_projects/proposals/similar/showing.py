@@ -39,7 +39,7 @@ def _line(one: Similar, me: Actor) -> Line:
     url = url_for("proposals.proposal", code=one.code)
     told = f"{_('%(year)s年', year=one.year)} · {_(OF_ANY_CYCLE[one.state])}"
     if one.author_id == me.person_id:
-        return Line(one.title, url, told, _("这是您自己提过的。"), _("看这件提案"), second=False)
+        return Line(one.title, url, told, _("这是您自己提过的。"), _("查看这件提案"), second=False)
     if one.cycle_open and one.state == "submitted":
         told += " · " + ngettext("%(num)s 人附议", "%(num)s 人附议", one.seconds)
         return Line(
@@ -55,9 +55,9 @@ def _line(one: Similar, me: Actor) -> Line:
         return Line(one.title, f"{url}/discussion", told, advice, _("去讨论"), second=False)
     if one.cycle_open and one.state in ("seconded", "screened_in", "advanced", "on_ballot"):
         advice = _("已经在往下办，不用再提；想补充的，可以告诉提案人或社区。")
-        return Line(one.title, url, told, advice, _("看办到哪一步"), second=False)
+        return Line(one.title, url, told, advice, _("查看进展"), second=False)
     return Line(
-        one.title, url, told, _("以前提过，看看后来怎样了，再决定要不要提。"), _("看后来怎样了"), second=False
+        one.title, url, told, _("以前提过，看看后来怎样了，再决定要不要提。"), _("查看结果"), second=False
     )
 
 
@@ -69,7 +69,7 @@ def draft_lines(found: Iterable[tuple[str, str]]) -> list[Line]:
             url_for("proposals.edit", code=code),
             _("您的草稿"),
             _("您有一份相似的草稿还没有提交。"),
-            _("接着写这份草稿"),
+            _("继续填写这份草稿"),
             second=False,
         )
         for code, title in found

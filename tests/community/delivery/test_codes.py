@@ -67,7 +67,7 @@ def press(client, who="roll"):
 def code_in(provider, phone):
     """What the message to a telephone says last: the code, and the address that carries it."""
     said = [text for to, text in provider.sms if to == phone][-1]
-    code, link = re.search(r"开通码：([\w-]{14})。.* http\S+/activate#(\S+)", said).groups()
+    code, link = re.search(r"激活码：([\w-]{14})。.* http\S+/activate#(\S+)", said).groups()
     assert code == link
     return code
 
@@ -84,9 +84,9 @@ def everything(app):
 def test_one_press_sends_to_who_can_be_reached_and_the_rest_get_slips(client, app, residents, provider):
     sign_in(client)
     page = press(client).text
-    assert "开通码正在发给 2 人" in page
-    assert "其中 2 位有一个没用过的开通码" in page
-    assert "印 1 张开通单" in page, "for whom no number is known"
+    assert "激活码正在发给 2 人" in page
+    assert "其中 2 位有一个没用过的激活码" in page
+    assert "印 1 张激活单" in page, "for whom no number is known"
     sent(app)
     code = code_in(provider, "13900000001")
     db.session.rollback()
@@ -114,7 +114,7 @@ def test_nobody_is_woken_by_a_list_and_who_waits_has_theirs_at_once(client, app,
     assert "正在发送" in page
     sent(app)
     assert [phone for phone, _ in provider.sms] == ["13900000002"]
-    assert "已经送出" in client.get(f"{AT}/codes/{residents[1].token}").text
+    assert "已发送" in client.get(f"{AT}/codes/{residents[1].token}").text
     clock.forward(timedelta(hours=10))
     sign_in(client)
     sent(app)
@@ -130,10 +130,10 @@ def test_what_does_not_arrive_is_seen_and_ends_the_code(client, app, residents, 
     sent(app)
     code = code_in(provider, "13900000001")
     assert db.session.query(Dispatch).one().error == "400"
-    assert "没有送到" in client.get(at).text
+    assert "未送达" in client.get(at).text
     page = client.get(f"{AT}/slips").text
     assert "给 1 位发的没有送到" in page
-    assert "把开通码发给 1 人" in page, "not again to a number that refused"
+    assert "把激活码发给 1 人" in page, "not again to a number that refused"
     assert "已经作废" in client.post("/activate", data={"code": code}).text
     assert client.post(f"{AT}/slips/{residents[0].token}").mimetype == "application/pdf"
 
@@ -142,14 +142,14 @@ def test_a_code_leaves_by_no_channel_that_others_read(client, residents, provide
     monkeypatch.setattr(rules, "CODES_GO_BY", rules.CODES_GO_BY - {"sms"})
     sign_in(client)
     no = client.post(f"{AT}/codes/{residents[0].token}")
-    assert (no.status_code, "请印开通单" in no.text) == (409, True)
+    assert (no.status_code, "请打印激活单" in no.text) == (409, True)
     assert db.session.query(Activation).count() == 0
 
 
 def test_who_cannot_be_reached_is_refused_and_who_may_not_help_too(client, app, residents, founded, provider):
     sign_in(client)
     no = client.post(f"{AT}/codes/{residents[2].token}")
-    assert (no.status_code, "请印开通单" in no.text) == (409, True)
+    assert (no.status_code, "请打印激活单" in no.text) == (409, True)
     admin = db.session.get_one(people.Person, queries.account("admin").person_id).token
     assert client.post(f"{AT}/codes/{admin}").status_code == 403
     assert client.get(f"{AT}/codes/{admin}").status_code == 403
@@ -244,7 +244,7 @@ def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider
 
 def test_the_administrator_sends_a_code_from_the_page_of_roles(client, founded, provider):
     sign_in(client, "admin")
-    [address, *_] = re.findall(r'href="(/people/FT-LH/codes/[^"]+)">发送开通码', client.get(AT).text)
+    [address, *_] = re.findall(r'href="(/people/FT-LH/codes/[^"]+)">发送激活码', client.get(AT).text)
     assert client.get(address).status_code == 200
 
 

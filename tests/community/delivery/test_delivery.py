@@ -70,7 +70,7 @@ def test_at_once_what_has_a_deadline_the_rest_as_one_in_the_evening(story, provi
     assert first["To"] == "two@example.cn"
     assert "请在" in first["Subject"]
     text = first.get_content()
-    assert text.index("请在") < text.index("路灯修好了"), "what has a deadline stands first"
+    assert text.index("请在") < text.index("路灯修好了"), "tasks with a deadline stands first"
     assert text.count("路灯修好了") == 1
     sent(story.app, clock, timedelta(days=1))
     assert len(provider.mails) == 1, "none twice"
@@ -175,7 +175,7 @@ def test_whoever_dies_while_sending_loses_nothing(story, provider, clock):
 def test_the_pages(client, founded, app, provider):
     client.post("/sign-in", data={"login": "resident02", "password": PASSWORD})
     page = "/letters/outside"
-    assert "通知发到哪里" in client.get(page).text
+    assert "通知设置" in client.get(page).text
     assert client.post(page, data={"channel": "mail", "mail": "not one", "least": "1"}).status_code == 422
     empty = client.post(page, data={"channel": "mail", "mail": "", "least": "1"})
     assert (empty.status_code, "还缺您的地址" in empty.text) == (422, True)

@@ -74,7 +74,7 @@ def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provi
         activating.issue(worker, place, drawn := activating.draw([person]), at)
     client.post("/activate", data={"code": drawn[person]})
     client.post("/activate/password", data={"password": "三只猫坐在旧沙发上看雨停"})
-    assert "用开通码重设过" in heard(story, provider)[-1]
+    assert "用激活码重设过" in heard(story, provider)[-1]
     with story.app.test_request_context(), act() as at:
         details = resident_actions.Details(household="9-902")
         resident_actions.mend_resident(worker, place, queries.entry_of(person), details, at)

@@ -38,7 +38,7 @@ def officials(visits: Visits, founded: Founded) -> list[int]:
 
 def test_the_last_is_counted_and_sent_a_code(visits: Visits, officials: list[int]) -> None:
     page = visits.opens("admin", "/people/FT-LH/slips")
-    assert f"把开通码发给 {MANY} 人" in page.text
+    assert f"把激活码发给 {MANY} 人" in page.text
     every = codes.officials(places.place("FT-LH").path, visits.clock.now())
     assert f"共{len(every)}人，只列出前500人" in page.text
     assert page.text.count("周一") <= 500

@@ -23,7 +23,7 @@ from support.voting import Story
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 AT = "/delivery/FT-LH"
-PRINT = "印通知条（PDF）"
+PRINT = "打印通知条（PDF）"
 
 
 @pytest.fixture
@@ -105,7 +105,7 @@ def test_only_who_keeps_the_roll_prints(client, story):
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     for wrong in ({}, {"occasion": "x"}, {"occasion": "1-proposing-began", "again": "yesterday"}):
         answer = client.post(AT, data=wrong)
-        assert (answer.status_code, "现在要印哪些" in answer.text) == (409, True)
+        assert (answer.status_code, "现在要打印哪些" in answer.text) == (409, True)
 
 
 def test_a_file_printed_again_has_no_door_of_another_community(client, story):

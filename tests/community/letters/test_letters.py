@@ -212,11 +212,11 @@ def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):
     story = Story(inside, clock, founded).begin()
     proposal = story.submitted()
     code, number = proposal.code, proposal.id
-    assert "每次公开都告诉我" not in client.get(f"/proposals/{code}").get_data(as_text=True)
+    assert "关注，有新的公开内容时通知我" not in client.get(f"/proposals/{code}").get_data(as_text=True)
     sign_in(client, "resident20")
-    assert "每次公开都告诉我" in client.get(f"/proposals/{code}").get_data(as_text=True)
+    assert "关注，有新的公开内容时通知我" in client.get(f"/proposals/{code}").get_data(as_text=True)
     assert client.post(f"/follow/proposal/{code}").headers["Location"] == f"/proposals/{code}"
-    assert "不再关注" in client.get(f"/proposals/{code}").get_data(as_text=True)
+    assert "取消关注" in client.get(f"/proposals/{code}").get_data(as_text=True)
     with act() as now:
         from micro_projects.proposals.proposal import actions as proposal_actions
 

@@ -119,7 +119,7 @@ def test_the_administrator_prints_for_all_in_office_with_one_press(client, app, 
     page = client.get(AT).text
     assert "何新来" in page
     assert "何再来" in page
-    assert "印 1 张开通单" in page
+    assert "印 1 张激活单" in page
     with app.app_context():
         seen = codes.newest(places.place("FT-LH").id)
     made = client.post(AT, data={"who": "office", "seen": seen})

@@ -96,7 +96,7 @@ def test_an_office_without_a_password_is_told_how_to_get_its_second_step(
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
     with app.app_context(), act() as at:
         actions.hold(CLOCK_ACTOR, founded.community, resident, "worker", at.date(), None, at)
-    assert "开通单" in client.get(through(client, "zaice"), follow_redirects=True).text
+    assert "激活单" in client.get(through(client, "zaice"), follow_redirects=True).text
     with app.app_context(), act() as at:
         drawn = activating.draw([resident])
         activating.issue(founded.actor("admin", at), founded.place(), drawn, at)

@@ -226,7 +226,7 @@ def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock
     with app.app_context():
         tick(app)
     sign_in(client, "zaice", OWN)
-    assert "“更改住址”没有办成：六十天没有人核对" in client.get("/letters").text
+    assert "“更改住址”未能办理：六十天没有人核对" in client.get("/letters").text
 
 
 def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded, clock):

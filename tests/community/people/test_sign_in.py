@@ -25,8 +25,8 @@ def test_wrong_sign_in_says_the_same_and_keeps_the_account_name(client, founded,
     answer = sign_in(client, login, password)
     page = answer.get_data(as_text=True)
     assert answer.status_code == 422
-    assert "账号或密码不对" in page
-    assert "找管理员领开通单" in page  # to everybody: a password may have ended with an office
+    assert "账号或密码错误" in page
+    assert "找管理员领激活单" in page  # to everybody: a password may have ended with an office
     assert f'value="{login}"' in page
 
 

@@ -176,7 +176,7 @@ def test_a_browser_left_open_has_no_more_guesses_at_the_password(client, founded
         return client.post(address, data=data | {"secret": secret, "code": code_of(secret, clock)})
 
     for _ in range(ATTEMPTS):
-        assert "账号或密码不对" in guess("not the password").text
+        assert "账号或密码错误" in guess("not the password").text
     assert "尝试登录的次数太多" in guess(PASSWORD).text
     clock.forward(timedelta(minutes=16))
     assert guess(PASSWORD).status_code in (200, 303)

@@ -26,7 +26,7 @@ def next_week(visits: Visits) -> str:
 
 def test_an_entry_offers_a_slip_to_who_may_print_it(visits: Visits) -> None:
     at = entry_page(counter.person_of("resident05"))
-    assert "印一张开通单</button>" in visits.opens("worker1", at).html
+    assert "打印一张激活单</button>" in visits.opens("worker1", at).html
     counter.give(visits, "resident05", "mediator")
     page = visits.opens("worker1", at)
     assert "/slips/" not in page.html

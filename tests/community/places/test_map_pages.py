@@ -59,7 +59,7 @@ def test_who_may_puts_a_new_edition_in_force(
     editions = map_queries.all_editions(founded.community)
     assert len(editions) == 2
     page = client.get(done.headers["Location"]).text
-    assert "第 2 版地图已经换上" in page
+    assert "已启用第 2 版地图" in page
     assert page.count('class="map-area"') == 3
     act = db.session.execute(
         sa.text("SELECT person_id FROM journal WHERE act = 'places.import_map' ORDER BY id DESC")

@@ -276,7 +276,7 @@ def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool)
     visits = Visits(year.app, year.clock)
     assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本年度办不了") == 1
     page = visits.sees("", f"/proposals/{c}")
-    assert [words in page for words in ("年度资金中已经没有钱", "看项目办得怎么样")] == [True, False]
+    assert [words in page for words in ("年度资金中已经没有钱", "查看项目进展")] == [True, False]
     assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
 
 

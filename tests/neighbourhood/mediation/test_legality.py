@@ -25,7 +25,7 @@ def test_a_legality_opinion_of_the_counsel(story: Story, founded: Founded) -> No
     hold("moderator2", "counsel", place=founded.community)
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/opinion"
     assert "给出专业意见" in visits.sees("moderator2", "/desk")
-    assert "谁给的意见" not in visits.sees("moderator2", f"{page}/legality")
+    assert "意见出具人" not in visits.sees("moderator2", f"{page}/legality")
     for kind in ("price", "feasibility"):
         visits.sees("moderator2", f"{page}/{kind}", 403)
         visits.sends("moderator2", f"{page}/{kind}", 403, favourable="yes")

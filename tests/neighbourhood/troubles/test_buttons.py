@@ -72,7 +72,7 @@ def test_the_place_pressed_on_the_map_and_the_photo_are_sent(visits: Visits) -> 
     typed = {"text": "灯坏了", "photo": (BytesIO(picture()), "lamp.jpg"), "x": 144, "y": 100}
     marked = visits.browser("resident05").post(press, data={**page.form("/new").values, **typed})
     page = Page(marked.request.url, marked.status_code, marked.text)
-    assert "不用再选一次" in page.text
+    assert "不用再选" in page.text
     assert "收到了" in visits.presses("resident05", page, "/new").text
     assert newest().lon is not None
     assert queries.turns(newest().id)[0].file_id is not None
@@ -88,7 +88,7 @@ def test_photos_that_come_with_a_press_on_the_map_are_counted(visits: Visits) ->
     ]
     assert [answer.status_code for answer in answers] == [200] * PER_ADDRESS + [429]
     assert "灯坏了" in answers[-1].text
-    assert "不用再选一次" not in answers[-1].text
+    assert "不用再选" not in answers[-1].text
     assert "收到了" in visits.presses("", page, "/new", text="灯坏了").text
 
 

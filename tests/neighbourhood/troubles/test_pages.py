@@ -53,7 +53,7 @@ def test_the_map_is_pressed_and_nothing_is_lost(here: Neighbourhood, client) -> 
     page = text(client.post("/c/FT-LH/matters/where", data={"text": "灯坏了", "photo": photo, **press}))
     assert "您标的位置" in page
     assert "灯坏了</textarea>" in page
-    assert "已经收到，不用再选一次" in page
+    assert "已上传，不用再选" in page
     lon, lat = (re.search(rf'name="{name}" type="hidden" value="(-?\d+)"', page) for name in ("lon", "lat"))
     assert lon
     assert lat

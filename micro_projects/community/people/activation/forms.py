@@ -12,7 +12,7 @@ class ActivationCode(Form):
     """The code of a slip or a message."""
 
     code = StringField(
-        _l("开通码"),
+        _l("激活码"),
         [required(_l("请填写纸上或者短信里的码。")), at_most(60)],
         render_kw={"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "false"},
     )
@@ -27,7 +27,7 @@ class ChoosePassword(Form):
         [required(_l("请填写密码。")), at_most(256)],
         render_kw={"autocomplete": "new-password"},
     )
-    submit = SubmitField(_l("就用这个密码"))
+    submit = SubmitField(_l("确认密码并继续"))
 
 
 class ChooseAccount(ChoosePassword):

@@ -71,5 +71,7 @@ def _said(now: datetime) -> dict[str, Any]:
         "way": _("用手机扫右边的二维码；或者打开 %(address)s，填下面的码：", address=plain),
         "square_alt": _("打开开通页面的二维码"),
         "until": _("%(until)s前有效，只能用一次。", until=last_minute(now + LIFE)),
-        "note": _("请不要给别人看，也不要拍照发出去。丢了、看不清，带身份证到社区服务窗口再印，这张就作废。"),
+        "note": _(
+            "请不要给别人看，也不要拍照发出去。丢了、看不清，带身份证到社区服务窗口再打印，这张就作废。"
+        ),
     }

@@ -35,9 +35,9 @@ from micro_projects.web.i18n.messages import say
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
 """No longer sent; notifications stored by earlier releases still need its translation."""
-REFUSED = N_("您申请的“%(what)s”没有办成：%(reason)s")
+REFUSED = N_("您申请的“%(what)s”未能办理：%(reason)s")
 LAPSED = N_(
-    "您申请的“%(what)s”没有办成：六十天没有人核对，您填的内容已经删除。请带身份证到社区服务窗口办理。"
+    "您申请的“%(what)s”未能办理：六十天没有人核对，您填的内容已经删除。请带身份证到社区服务窗口办理。"
 )
 
 

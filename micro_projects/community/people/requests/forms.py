@@ -29,9 +29,9 @@ class WhoIAm(Form):
 class WhereILive(Form):
     """For the counter, which confirms it."""
 
-    place = SelectField(_l("哪个社区"), [required(_l("请选择社区。"))], choices=[])
+    place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])
     household = StringField(
-        _l("几栋几号"),
+        _l("楼栋和房号"),
         [required(), at_most(30), Reads(kinds.HOUSEHOLD)],
         render_kw={"autocomplete": "street-address"},
     )
@@ -71,7 +71,7 @@ class NewHousehold(Form):
     """Where one lives now, for the counter."""
 
     household = StringField(
-        _l("现在住几栋几号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)], render_kw=_OFF
+        _l("现住楼栋和房号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)], render_kw=_OFF
     )
     submit = SubmitField(_l("请社区核对"))
 
@@ -79,5 +79,5 @@ class NewHousehold(Form):
 class RefuseRequest(Form):
     """Why not."""
 
-    reason = StringField(_l("为什么不予办理（本人会看到）"), [required(), at_most(200)])
+    reason = StringField(_l("不予办理的原因（本人可见）"), [required(), at_most(200)])
     submit = SubmitField(_l("不予办理"))

@@ -28,7 +28,7 @@ TOO_MANY = Refusal(
 PROOF_NEEDED = Refusal(
     "identity_proof_needed",
     N_("只凭姓名、证件号码和手机号，不能开通账号或重设密码。"),
-    N_("请带身份证到社区服务窗口领开通单。"),
+    N_("请带身份证到社区服务窗口领激活单。"),
     403,
 )
 FULL = Refusal(

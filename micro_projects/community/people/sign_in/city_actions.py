@@ -17,7 +17,7 @@ from micro_projects.web.access import permit
 NOT_KNOWN = Refusal(
     "city_identity_unknown",
     N_("统一身份认证通过了，可是这里还没有登记过您的证件号码。"),
-    N_("请在“登录”页点“第一次来，或者忘记密码”，由社区核对；或者带身份证到社区服务窗口。"),
+    N_("请在“登录”页点“注册 · 忘记密码”，由社区核对；或者带身份证到社区服务窗口。"),
     403,
 )
 CLOSED = Refusal(

@@ -57,7 +57,7 @@ class GivenForm(Form):
     """Who gives an opinion, and what it rests on."""
 
     capacity = RadioField(
-        _l("谁给的意见"),
+        _l("意见出具人"),
         [chosen()],
         choices=[SelectChoice(k, _l(opinion_rules.CAPACITIES[k])) for k in opinion_rules.RECORDED],
         default="officer",
