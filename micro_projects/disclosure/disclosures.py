@@ -38,25 +38,27 @@ KINDS = (
     DisclosureKind(
         "notice.unconfirmed",
         N_("意见箱没有核对"),
-        N_("期满后三个工作日内没有核对意见箱，仍按规则放行时公开。"),
+        N_("期满后三个工作日内没有核对意见箱，仍按规则进入下一步时公开。"),
         "notice.release",
     ),
     DisclosureKind(
         "notice.released",
-        N_("放行下一步"),
-        N_("公示期满、没有未决异议，系统放行下一步时公开：哪份公示、哪件事、应放行和实际放行的时间。"),
+        N_("公示生效"),
+        N_("公示期满、没有未决异议，系统准予进入下一步时公开：哪份公示、哪件事、应生效和实际生效的时间。"),
         "notice.release",
     ),
     DisclosureKind(
         "notice.extended",
         N_("公示期顺延"),
-        N_("系统曾打不开、没有按时张贴，或者工作日改为放假，公示期顺延时公开：原来和现在的截止时间、原因。"),
+        N_(
+            "系统曾无法访问、没有按时张贴，或者工作日改为放假，公示期顺延时公开：原来和现在的截止时间、原因。"
+        ),
         "notice.extend",
     ),
     DisclosureKind(
         "uptime.outage",
         N_("系统故障"),
-        N_("系统超过五分钟打不开、恢复以后公开：从几点到几点。"),
+        N_("系统超过五分钟无法访问、恢复以后公开：从几点到几点。"),
         "uptime.beat",
     ),
     DisclosureKind(
@@ -162,19 +164,19 @@ KINDS = (
     DisclosureKind(
         "log.begun",
         N_("新日志接续"),
-        N_("钥匙丢失或恢复备份后，新日志的第一条公开：接着哪本日志、它签过名的条数和根值、暂缺哪些条目。"),
+        N_("密钥丢失或恢复备份后，新日志的第一条公开：接着哪本日志、它签过名的条数和根值、暂缺哪些条目。"),
         "log.succeed",
     ),
     DisclosureKind(
         "log.key_added",
-        N_("启用签名钥匙"),
-        N_("更换签名钥匙时，旧钥匙停用之前公开新钥匙和它的指纹。"),
+        N_("启用签名密钥"),
+        N_("更换签名密钥时，旧密钥停用之前公开新密钥和它的指纹。"),
         "log.rotate",
     ),
     DisclosureKind(
         "log.key_ended",
-        N_("停用签名钥匙"),
-        N_("新钥匙签过名之后停用旧钥匙时公开：它签到第几条为止。"),
+        N_("停用签名密钥"),
+        N_("新密钥签过名之后停用旧密钥时公开：它签到第几条为止。"),
         "log.rotate",
     ),
     DisclosureKind(
@@ -190,14 +192,14 @@ CODES = {
     "damage": down_rules.WHAT,
     "extended_for": {
         "calendar": N_("工作日改为放假"),
-        "outage": N_("系统打不开"),
+        "outage": N_("系统无法访问"),
         "posted_late": N_("张贴晚了"),
         "taken_down": N_("贴着的不见了"),
         "unposted": N_("没有张贴"),
     },
     "log.why": {
         "differs": N_("恢复后的内容和签过名的不一致"),
-        "lost_key": N_("钥匙丢失"),
+        "lost_key": N_("密钥丢失"),
         "restored": N_("恢复了较早的备份"),
     },
     "lot.purpose": lots.PURPOSES,

@@ -107,7 +107,7 @@ class ReportPosted(Form):
     """Where the sheet hangs, with a photo."""
 
     board = StringField(
-        _l("张贴在哪里"),
+        _l("张贴地点"),
         [required(_l("请填写张贴的地点。")), at_most(80)],
         description=_l("以前贴过的地方可以直接选，也可以自己写。"),
         render_kw={"list": "boards", "autocomplete": "off"},
@@ -120,8 +120,8 @@ class ReportPosted(Form):
 class TellDown(Form):
     """Which sheet is gone or damaged."""
 
-    sheet = RadioField(_l("贴在哪里的"), [chosen(_l("请选择是哪一处的。"))])
-    what = RadioField(_l("怎么了"), [chosen(_l("请选择不见了，还是看不清。"))])
+    sheet = RadioField(_l("张贴位置"), [chosen(_l("请选择是哪一处的。"))])
+    what = RadioField(_l("问题类型"), [chosen(_l("请选择不见了，还是看不清。"))])
     submit = SubmitField(_l("告诉社区工作者"))
 
 

@@ -60,7 +60,7 @@ def _navigation(who: Actor | None) -> list[dict[str, Any]]:
         if "auditor" in who.roles and (audit := link("audits.desk")):
             items.append((_("审计"), audit))
     if search := link("front.search"):
-        items.append((_("查找"), search))
+        items.append((_("搜索"), search))
     serves = who is not None and any(
         held.role in SERVING and held.path.count("/") <= _COMMUNITY_DEPTH for held in who.holdings
     )

@@ -29,7 +29,7 @@ def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
     of: dict[str, str | int] = {"place": place.code}
     year = of | {"year": cycle.year}
     data: list[Way] = [
-        (_("办得怎么样：一年的数字"), "neighbourhood.indicators", year),
+        (_("工作成效：年度数据"), "neighbourhood.indicators", year),
         (_("开放数据"), "open_data.cycle", year),
     ]
     return [

@@ -47,19 +47,19 @@ KINDS = (
     DisclosureKind(
         "matter.costly",
         N_("反映的事要花钱"),
-        N_("负责的单位办不了时公开：由谁办理、在什么时候以前可以提成提案。"),
+        N_("负责的单位办不了时公开：由谁办理、在什么时候以前可以转为提案。"),
         "matter.price",
     ),
     DisclosureKind(
         "matter.proposed",
-        N_("反映的事提成了提案"),
-        N_("有人把反映的事提成提案时公开编号；提案提交以后有自己的编号。"),
+        N_("反映的事转成了提案"),
+        N_("有人把反映的事转为提案时公开编号；提案提交以后有自己的编号。"),
         "matter.propose",
     ),
     DisclosureKind(
         "matter.resumed",
         N_("没有办成项目，继续办理"),
-        N_("没有人提成提案，或者提案没有成为项目时公开：由谁继续办理、什么时候答复。"),
+        N_("没有人转为提案，或者提案没有成为项目时公开：由谁继续办理、什么时候答复。"),
         "matter.settle_proposal",
         days="matter_days",
     ),

@@ -34,7 +34,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
     """From a project's page to what was reported about it, and to reporting something."""
     return [
         (_("反映问题"), url_for("neighbourhood.report", about=project.code)),
-        (_("居民反映过什么、办得怎样"), url_for("neighbourhood.of_project", code=project.code)),
+        (_("居民反映及办理情况"), url_for("neighbourhood.of_project", code=project.code)),
     ]
 
 

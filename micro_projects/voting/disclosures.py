@@ -32,7 +32,7 @@ KINDS = (
     DisclosureKind(
         "round.extended",
         N_("投票延长"),
-        N_("投票率不足、按规则延长一次时，或者补足系统打不开的天数时公开。"),
+        N_("投票率不足、按规则延长一次时，或者补足系统无法访问的天数时公开。"),
         "round.extend",
     ),
     DisclosureKind(

@@ -139,7 +139,7 @@ def test_a_worker_reports_a_notice_posted(person: Person, script: bool) -> None:
     page.goto("/notices/FT-LH-2026-D1")
     page.get_by_role("link", name="登记线下张贴").click()
     where = "三号楼一层公告栏" if script else "四号楼一层公告栏"
-    page.get_by_label("张贴在哪里").fill(where)
+    page.get_by_label("张贴地点").fill(where)
     photo = picture("board", 0)
     page.get_by_label("张贴后的照片").set_input_files(
         {"name": "board.jpg", "mimeType": "image/jpeg", "buffer": photo}

@@ -155,6 +155,6 @@ def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Sto
     page.goto("/")
     page.get_by_role("button", name="大字").first.click()
     ballot("approval")
-    page.get_by_role("button", name="读给我听").click()
+    page.get_by_role("button", name="朗读").click()
     heard = page.evaluate("heard")
     assert [sum(title in one for one in heard) for title in TITLES] == [1] * len(TITLES)

@@ -21,7 +21,7 @@ def test_a_service_taken_off_the_list_says_so_until_it_is_back(inside, clock, fo
         with act() as now:
             actions.publish(founded.actor("worker1", now), founded.place(), "services", entries, now)
         page = visits.sees("resident05", at)
-        assert ("已经不在清单上" in page, "就这样说" in page, "起用" in page) == (gone, not gone, not gone)
+        assert ("已经不在清单上" in page, "提交评价" in page, "起用" in page) == (gone, not gone, not gone)
         answer = visits.sends("resident05", f"{at}/rate", 409 if gone else 303, word="good")
         assert ("不能再评价" in answer) == gone
         assert "已经不在清单上" not in visits.sees("", "/lists/FT-LH-S2")

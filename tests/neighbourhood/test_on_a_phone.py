@@ -20,12 +20,12 @@ def test_reported_followed_and_closed(in_use: Reported, page: Page, tmp_path: Pa
     page.goto(f"/matters/new?about={in_use.code}")
     found = axe.wrong(page, "the form")
     page.get_by_label("东西坏了，或者没有做好").check()
-    page.get_by_label("哪里不对").fill("靠路边的一颗螺丝松了，坐上去会晃。")
+    page.get_by_label("问题描述").fill("靠路边的一颗螺丝松了，坐上去会晃。")
     page.get_by_label("照片").set_input_files(photo)
     page.get_by_role("button", name="发给社区").click()
     found += axe.wrong(page, "sent")
     code = page.locator(".note-title").inner_text().partition("：")[2]
-    page.get_by_role("button", name="用完了，退出").click()
+    page.get_by_role("button", name="退出查询").click()
     db.session.rollback()  # what the browser sent is read
     in_use.answer(queries.matter(f"{in_use.code}-M1"), "contractor1")
     page.get_by_label("查询码").fill(code.lower())

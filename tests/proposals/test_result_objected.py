@@ -242,7 +242,7 @@ def test_the_notice_of_a_void_round_lets_nothing_go(year: Story, corrected: bool
     for ref in (void.ref, queries.by_code(a).ref):
         said = [one.sentence_facts for one in entries_of(ref) if one.kind == "notice.released"]
         assert not any("-D3" in one for one in said)
-    assert "已放行" not in visits.sees("", f"/notices/{notice.code}")
+    assert "已生效" not in visits.sees("", f"/notices/{notice.code}")
 
 
 @pytest.mark.parametrize("outcomes", [["procedure"], ["substance"], ["fact", "procedure"]])

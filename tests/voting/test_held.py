@@ -52,7 +52,7 @@ def test_one_left_off_the_ballot_says_why(story, client):
     held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     address, code = f"/proposals/{held.code}", object_to(story, held, "D2")
     assert lede(client, address).startswith("商议已经结束，但有异议没有办结，暂时不能列入投票：街道最迟")
-    assert "keeps it off the ballot: to be taken up by" in lede(client, address, "en")
+    assert "keeps it off the ballot: to be accepted for review by" in lede(client, address, "en")
 
     story.freeze()
     assert lede(client, address).startswith("顺延，而且有异议没有办结：")

@@ -48,7 +48,7 @@ def told_then_done(visits: Visits, who: str, old, end: str, **typed):
     """The old page's press is refused in words; the page that says so does it."""
     told = visits.presses(who, old, end, 409, **typed)
     assert TOLD in told.text
-    assert "还有几处要改" not in told.text
+    assert "请修改以下内容" not in told.text
     return visits.presses(who, told, end, **typed)
 
 

@@ -40,7 +40,7 @@ LABELS = {
     "in_box": N_("票箱里数出"),
     "invalid": N_("无效票"),
     "keepers": N_("钥匙保管人"),
-    "key": N_("第几把钥匙"),
+    "key": N_("第几把密钥"),
     "key_line": N_("公钥"),
     "last_stub": N_("最后一张存根"),
     "least": N_("入选门槛"),

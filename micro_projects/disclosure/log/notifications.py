@@ -28,7 +28,7 @@ APPEALED = N_("您对异议%(code)s的答复申请复核已登记，最迟%(due)
 TELL_OF_APPEAL = N_(
     "异议%(code)s已答复：不成立。提出人收不到消息，请登记这件异议的同事告诉本人：%(due)s前可以申请复核，窗口可以代办。"
 )
-LONGER = N_("系统曾经打不开，您对异议%(code)s申请复核的期限顺延到%(due)s。")
+LONGER = N_("系统曾经无法访问，您对异议%(code)s申请复核的期限顺延到%(due)s。")
 LONGER_BY_HOLIDAYS = N_("放假安排有变，您对异议%(code)s申请复核的期限顺延到%(due)s。")
 FINAL = N_("您的异议%(code)s已由区里作出最后答复：不成立。")
 FINAL_BY_PANEL = N_("您的异议%(code)s已由抽签小组作出最后答复：不成立。")
@@ -37,7 +37,7 @@ HANDLE = N_("异议%(code)s请您办理，最迟%(due)s。")
 DRAWN = N_("您被抽中参加异议%(code)s的三人小组，请最迟%(due)s表决。")
 DRAWN_FEWER = N_("您被抽中参加异议%(code)s的抽签小组，请最迟%(due)s表决。")
 EXTENDED = {
-    "outage": N_("公示%(notice)s期间系统曾打不开，截止时间顺延到%(ends)s。"),
+    "outage": N_("公示%(notice)s期间系统曾无法访问，截止时间顺延到%(ends)s。"),
     "unposted": N_(
         "公示%(notice)s到期时没有登记在张贴，截止时间顺延到%(ends)s；请社区工作者尽快张贴并登记。"
     ),
@@ -49,7 +49,7 @@ RELEASED = N_("“%(subject)s”的%(what)s期满，没有未办结的异议，�
 HELD = N_("有人对%(subject)s提出异议%(code)s，办结之前暂缓进入下一步；最迟%(due)s受理。")
 ANSWERED = {
     "upheld": N_("对%(subject)s的异议%(code)s成立，后续怎么办见答复。"),
-    "rejected": N_("对%(subject)s的异议%(code)s已答复：不成立；提出人申请复核的时间过后放行。"),
+    "rejected": N_("对%(subject)s的异议%(code)s已答复：不成立；提出人申请复核的时间过后进入下一步。"),
     "settled": N_("对%(subject)s的异议%(code)s经最后一级复核不成立，就此办结。"),
 }
 ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部门，最迟%(due)s办理。")

@@ -14,7 +14,7 @@ NO_NOTICE = Refusal(
 NOTICE_RUNNING = Refusal(
     "notice_running",
     N_("公示还在进行，不能进入下一步。"),
-    N_("公示到%(ends)s为止；期满并核对意见箱后，系统会自动放行。"),
+    N_("公示到%(ends)s为止；期满并核对意见箱后，系统会自动进入下一步。"),
 )
 HELD = Refusal(
     "held",

@@ -46,7 +46,7 @@ STATES = {
 WAITS_FOR = {
     "received": N_("%(office)s最迟%(due)s受理，受理后再按时限答复。"),
     "acknowledged": N_("%(office)s最迟%(due)s答复。"),
-    "rejected": N_("答复认定不成立，提出人最迟%(due)s可以申请复核；到时没有申请就放行。"),
+    "rejected": N_("答复认定不成立，提出人最迟%(due)s可以申请复核；到时没有申请就进入下一步。"),
 }
 """What an open one waits for, in one sentence."""
 OUTCOMES = {
@@ -159,7 +159,7 @@ NOT_ENTERED = Refusal(
 BOX_DATE = Refusal(
     "box_date",
     N_("信件投进意见箱的日期不在公示期内，不能登记为异议。"),
-    N_("公示期从%(posted)s到%(ends)s。请核对邮戳或收件记录上的日期；期外的来信按普通消息答复。"),
+    N_("公示期从%(posted)s到%(ends)s。请核对邮戳或收件记录上的日期；期外的来信按普通来信答复。"),
     422,
 )
 MOVED_ON = Refusal(

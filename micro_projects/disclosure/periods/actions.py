@@ -26,7 +26,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import say
 
 WHY = {
-    "outage": N_("公示%(notice)s期间系统曾打不开，截止时间由%(before)s顺延到%(ends)s。"),
+    "outage": N_("公示%(notice)s期间系统曾无法访问，截止时间由%(before)s顺延到%(ends)s。"),
     "unposted": N_(
         "公示%(notice)s到期时没有登记在张贴，截止时间由%(before)s顺延到%(ends)s，由社区工作者补办张贴。"
     ),

@@ -15,8 +15,8 @@ from micro_projects.web.i18n.messages import Sentence, say
 
 KINDS = ("overdue", "_late")
 """How the kinds of disclosure end that call somebody late."""
-AFTER = N_("%(late)s（期限届满前后，系统从%(since)s到%(until)s打不开。）")
-DURING = N_("%(late)s（期限届满前后，系统从%(since)s起打不开。）")
+AFTER = N_("%(late)s（期限届满前后，系统从%(since)s到%(until)s无法访问。）")
+DURING = N_("%(late)s（期限届满前后，系统从%(since)s起无法访问。）")
 
 
 def outage_before(now: datetime) -> Outage | None:

@@ -16,9 +16,9 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import say
 
-OUTAGE = N_("系统从%(since)s到%(until)s打不开，共%(minutes)d分钟；受影响的公示按规则顺延。")
+OUTAGE = N_("系统从%(since)s到%(until)s无法访问，共%(minutes)d分钟；受影响的公示按规则顺延。")
 LASTS = N_(
-    "系统的时钟从%(since)s起打不开首页，至今没有恢复；恢复以前，受影响的公示、投票和申诉期限都不会结束。请让运维人员检查。"
+    "系统的定时检查从%(since)s起无法访问首页，至今没有恢复；恢复以前，受影响的公示、投票和申诉期限都不会结束。请让运维人员检查。"
 )
 
 

@@ -32,11 +32,11 @@ from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, say
 
-KEY_ADDED = N_("公开日志%(log)s启用第%(n)d把签名钥匙，公钥指纹%(digits)s；旧钥匙暂时并用。")
-KEY_ENDED = N_("公开日志%(log)s停用第%(n)d把签名钥匙，它一共签了前%(size)d条。")
+KEY_ADDED = N_("公开日志%(log)s启用第%(n)d把签名密钥，公钥指纹%(digits)s；旧密钥暂时并用。")
+KEY_ENDED = N_("公开日志%(log)s停用第%(n)d把签名密钥，它一共签了前%(size)d条。")
 WITNESS_NAMED = N_("%(title)s成为公开日志的见证人，作证时用的名称是%(name)s。")
 BEGUN = {
-    "lost_key": N_("公开日志%(old)s的签名钥匙丢失，签名停在前%(size)d条；今后公开的内容记入新日志%(new)s。"),
+    "lost_key": N_("公开日志%(old)s的签名密钥丢失，签名停在前%(size)d条；今后公开的内容记入新日志%(new)s。"),
     "restored": N_(
         "公开日志%(old)s签过名的前%(size)d条中，恢复备份后只剩前%(held)d条，其余暂缺；"
         "今后公开的内容记入新日志%(new)s。"

@@ -38,8 +38,8 @@ class Agreement(Form):
     terms = TextAreaField(
         _l("双方约定什么"), [required(), at_most(rules.LONGEST)], description=_l("签约以后公开。")
     )
-    from_on = DateField(_l("从哪天开始"), [required()])
-    until_on = DateField(_l("到哪天结束"), [required()], description=_l("当天起不再有效；最长五年。"))
+    from_on = DateField(_l("开始日期"), [required()])
+    until_on = DateField(_l("结束日期"), [required()], description=_l("当天起不再有效；最长五年。"))
 
 
 class Resource(Form):
@@ -73,7 +73,7 @@ class Listing(Form):
     )
     category = SelectField(_l("哪一类"), choices=_categories())
     offer = SelectField(
-        _l("对得上的资源"), [Optional(), NumberRange(0, LARGEST)], coerce=int, validate_choice=False
+        _l("匹配的资源"), [Optional(), NumberRange(0, LARGEST)], coerce=int, validate_choice=False
     )
 
     def __init__(self, *args: Any, offers: Sequence[Offered], **kwargs: Any) -> None:
@@ -90,7 +90,7 @@ class Done(Form):
     """What a partner did."""
 
     text = StringField(
-        _l("怎么办的"),
+        _l("办理情况说明"),
         [required(_l("请写一句话。")), at_most(200)],
         description=_l("会公开，不写是谁、住哪里。"),
     )

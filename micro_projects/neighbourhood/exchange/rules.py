@@ -57,7 +57,7 @@ NEED = Machine(
     finals=("declined", "withdrawn", "proposed", "confirmed", "silent"),
 )
 STATES = {
-    "registered": N_("刚登记，社区在看"),
+    "registered": N_("已登记，待社区审核"),
     "listed": N_("等单位认领"),
     "unclaimed": N_("到期没有单位认领"),
     "taken": N_("正在办"),

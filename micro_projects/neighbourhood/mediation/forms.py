@@ -16,7 +16,9 @@ class Request(Form):
     """What it is about."""
 
     kind = RadioField(
-        _l("关于什么"), [chosen()], choices=[SelectChoice(key, _l(word)) for key, word in rules.KINDS.items()]
+        _l("纠纷或问题类型"),
+        [chosen()],
+        choices=[SelectChoice(key, _l(word)) for key, word in rules.KINDS.items()],
     )
     text = TextAreaField(
         _l("出了什么事，您希望怎样"),

@@ -9,7 +9,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import say
 
-WAITS = N_("有一件只给您本人看的事，请登录以后打开看一看。")
+WAITS = N_("您的申请有新进展，请登录后查看。")
 LATE = N_("居民问法律顾问的一个问题逾期没有答复，请提醒法律顾问。")
 NOBODY = N_("居民问法律顾问的一个问题逾期没有答复：社区现在没有法律顾问，请尽快安排。")
 URL = "/private"

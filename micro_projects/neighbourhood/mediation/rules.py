@@ -13,7 +13,7 @@ KINDS = {
     "family": N_("婚姻、家庭、赡养"),
     "housing": N_("房屋、物业、租房"),
     "money": N_("借款、工钱、买卖"),
-    "other": N_("别的事"),
+    "other": N_("其他问题"),
 }
 _PARTY, _MEDIATOR = "resident", "mediator counsel"
 MACHINE = Machine(
@@ -118,7 +118,7 @@ NO_COUNSEL = N_(
 NO_CASE = Refusal(
     "no_mediation",
     N_("没有这件事，或者它不是您的。"),
-    N_("调解和法律咨询只有本人和办理的人看得到。请从“只有我看得到的事”打开。"),
+    N_("调解和法律咨询只有本人和办理的人看得到。请从“我的调解与咨询”打开。"),
     404,
 )
 NO_CODE = Refusal(

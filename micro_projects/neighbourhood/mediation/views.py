@@ -48,7 +48,7 @@ def mediation(place: str) -> Any:
         until=until,
         counts=counts,
         kinds=[kind for kind in rules.KINDS if any(counts.get((kind, end)) for end in rules.OUTCOMES)],
-        columns=[(_(word), "text") for word in (N_("关于什么"), *rules.OUTCOMES.values())],
+        columns=[(_(word), "text") for word in (N_("纠纷或问题类型"), *rules.OUTCOMES.values())],
         answered=queries.answered(community.id, until),
         rules=rules,
     )

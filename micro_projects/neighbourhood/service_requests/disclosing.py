@@ -26,15 +26,15 @@ CLOSED = {
     "silent": N_("%(matter)s已经答复，问过反映人两次，没有回复；办理结束。"),
     "failed": N_("%(matter)s重新办理两次，反映人说还是没有解决；办理结束。"),
     "joined": N_("%(matter)s和%(other)s是同一件事，并在一起办理。"),
-    "built": N_("%(matter)s要花钱，提成的提案%(proposal)s由居民选上，已经立项。"),
+    "built": N_("%(matter)s要花钱，转成的提案%(proposal)s由居民选上，已经立项。"),
 }
-BUILT_BY_COUNCIL = N_("%(matter)s要花钱，提成的提案%(proposal)s由居民议事会表决选上，已经立项。")
-BUILT_BY_OFFICE = N_("%(matter)s要花钱，提成的提案%(proposal)s由街道代议事会决定入选，已经立项。")
+BUILT_BY_COUNCIL = N_("%(matter)s要花钱，转成的提案%(proposal)s由居民议事会表决选上，已经立项。")
+BUILT_BY_OFFICE = N_("%(matter)s要花钱，转成的提案%(proposal)s由街道代议事会决定入选，已经立项。")
 ORDERED = N_("%(matter)s等不到投票，街道已经按应急立项，编号%(proposal)s。")
-COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它提成提案。")
-COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它提成提案。")
-PROPOSED = N_("%(matter)s提成了提案，由居民商议和投票决定办不办。")
-PROPOSED_TO_COUNCIL = N_("%(matter)s提成了提案，经过商议，由居民议事会表决办不办。")
+COSTLY = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前谁都可以把它转为提案。")
+COSTLY_WHILE = N_("%(matter)s要花钱，负责的单位办不了；%(due)s前，只要在征集提案期间，谁都可以把它转为提案。")
+PROPOSED = N_("%(matter)s转成了提案，由居民商议和投票决定办不办。")
+PROPOSED_TO_COUNCIL = N_("%(matter)s转成了提案，经过商议，由居民议事会表决办不办。")
 RESUMED = N_("%(matter)s没有办成项目，继续按反映办理，须在%(due)s前答复。")
 OVERDUE = {
     "grid": N_("网格员应在%(due)s前答复居民反映的%(matter)s，逾期没有答复。"),

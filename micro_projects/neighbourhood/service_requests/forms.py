@@ -24,13 +24,13 @@ class Report(Form):
     """A report. Who is signed in needs no name; a worker may fill it in for somebody at the counter."""
 
     topic = RadioField(
-        _l("是哪一类事"),
+        _l("问题类型"),
         [chosen()],
         description=_l("马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
         choices=[SelectChoice(key, _l(word)) for key, word in rules.TOPICS.items()],
     )
     text = TextAreaField(
-        _l("哪里不对"),
+        _l("问题描述"),
         [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
         description=_l("在哪里、什么样。这段话会公开，请不要写姓名、电话和门牌号。"),
     )
@@ -38,7 +38,7 @@ class Report(Form):
     resident = HiddenField()
     """Whom a worker helps, by their entry on the roll, when they come from the counter."""
     helping = BooleanField(_l("我在替到窗口来的居民填（代办）"))
-    name = StringField(_l("怎么称呼"), [at_most(60)])
+    name = StringField(_l("您的称呼"), [at_most(60)])
     contact = StringField(_l("电话或者别的联系方式"), [at_most(100)])
 
     def __init__(self, *args: Any, signed_in: bool, worker: bool, **kwargs: Any) -> None:

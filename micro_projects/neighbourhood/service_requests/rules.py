@@ -27,7 +27,7 @@ TOPICS = {
     "work": N_("东西坏了，或者没有做好"),
     "danger": N_("有危险，可能伤到人"),
     "honesty": N_("钱或者廉洁方面的问题"),
-    "other": N_("别的事"),
+    "other": N_("其他问题"),
 }
 """What the reporter says it is about; the program derives the kind and the office."""
 OFFICES = {
@@ -78,8 +78,8 @@ STATES = {
     "silent": N_("已答复，反映人没有回复"),
     "failed": N_("反映人说没有解决"),
     "joined": N_("并入同一件事"),
-    "costly": N_("要花钱，等人提成提案"),
-    "proposed": N_("已经提成提案"),
+    "costly": N_("要花钱，等人转为提案"),
+    "proposed": N_("已经转为提案"),
     "built": N_("已经立项"),
 }
 TONES = {
@@ -113,8 +113,8 @@ ACTS = {
     "invite": N_("请来一起办"),
     "part": N_("协办的答复"),
     "price": N_("要花钱"),
-    "propose": N_("提成提案"),
-    "expire": N_("没有人提成提案，继续办理"),
+    "propose": N_("转为提案"),
+    "expire": N_("没有人转为提案，继续办理"),
     "resume": N_("提案没有办成，继续办理"),
     "build": N_("已经立项"),
 }
@@ -145,7 +145,7 @@ NO_ABOUT = Refusal(
 )
 SAYS_NOTHING = Refusal("matter_empty", N_("还没有写内容。"), N_("请写一两句话再提交。"), 422)
 TOO_LONG = Refusal("matter_too_long", N_("内容太长，最多%(most)d个字。"), N_("请写得短一些。"), 422)
-NO_TOPIC = Refusal("matter_no_topic", N_("还没有选是哪一类事。"), N_("请选一项；拿不准就选“别的事”。"), 422)
+NO_TOPIC = Refusal("matter_no_topic", N_("还没有选是哪一类事。"), N_("请选一项；拿不准就选“其他问题”。"), 422)
 HAS_CONTACT = Refusal(
     "matter_has_contact",
     N_("这段话会公开，里面有电话号码、证件号码或邮箱。"),

@@ -31,15 +31,15 @@ class Trouble(Report):
     """A trouble of the neighbourhood. What was pressed on the map comes as `x`, `y` of a picture `width` wide."""
 
     topic = None
-    photo = PhotoField(_l("先拍一张"), description=_l("会公开，请不要拍到人脸和门牌号。"))
+    photo = PhotoField(_l("拍照上传"), description=_l("会公开，请不要拍到人脸和门牌号。"))
     text = TextAreaField(
-        _l("什么事"),
+        _l("问题简述"),
         [required(_l("请写几个字。")), at_most(LONGEST)],
         description=_l("几个字就行，比如“路灯不亮”。会公开，请不要写姓名、电话和门牌号。"),
     )
     grid = SelectField(_l("在哪里"), choices=[], default="")
     duty = SelectField(
-        _l("是哪一类事"),
+        _l("问题类型"),
         choices=[],
         default="",
         description=_l("拿不准就不用选。马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
@@ -57,7 +57,7 @@ class Trouble(Report):
             *(SelectChoice(grid.code, named(grid)) for grid in grids),
         ]
         self.duty.choices = [
-            SelectChoice("", _("照我写的来分")),
+            SelectChoice("", _("自动分类")),
             SelectChoice(DANGER, _("有危险，可能伤到人")),
             *(SelectChoice(line.code, line.name) for line in duties),
         ]
@@ -84,7 +84,7 @@ class Trouble(Report):
 class Sort(Form):
     """Which line of the duty list it is."""
 
-    duty = SelectField(_l("是清单里的哪一项"), [chosen()], choices=[])
+    duty = SelectField(_l("对应的清单事项"), [chosen()], choices=[])
 
     def __init__(self, *args: Any, duties: Iterable[ListLine], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -94,7 +94,7 @@ class Sort(Form):
 class Help(Form):
     """Which level is to help."""
 
-    office = SelectField(_l("请哪一级一起办"), [chosen()], choices=[])
+    office = SelectField(_l("协办层级"), [chosen()], choices=[])
 
     def __init__(self, *args: Any, levels: Iterable[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -120,7 +120,7 @@ class Part(Form):
     """What a level that helps did."""
 
     text = TextAreaField(
-        _l("我们做了什么"),
+        _l("协办情况"),
         [required(_l("请写一两句话。")), at_most(LONGEST)],
         id="part-text",
         description=_l("会公开。整件事由主办的单位答复。"),

@@ -66,7 +66,7 @@ ASK_COMES = N_(
 ASK_COMES_AFTER_DISTRICT = N_(
     "提案《%(title)s》区里不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
 )
-ASK_LONGER = N_("系统曾经打不开，议事会把提案《%(title)s》提请区里复议的期限顺延到%(until)s。")
+ASK_LONGER = N_("系统曾经无法访问，议事会把提案《%(title)s》提请区里复议的期限顺延到%(until)s。")
 URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次议事会要决定是否追认，请先看一看。")
 CARRIED = N_("“%(title)s”按应急立项，由您经办。公示期满以后开工，请先准备好。")
 CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")

@@ -204,12 +204,12 @@ UNFINISHED = ("on_ballot", "selected", "refused", "reconsidering", "urgent")
 URGENT_TOO_DEAR = Refusal(
     "urgent_too_dear",
     N_("应急预备金还有%(left)s，这一类项目最多%(cap)s；要花%(estimate)s，不能按应急办。"),
-    N_("请把必须马上办的一部分单独列出来，其余的提成提案。"),
+    N_("请把必须马上办的一部分单独列出来，其余的转为提案。"),
 )
 NOT_RATIFIED = Refusal(
     "urgent_not_ratified",
     N_("本年度有一个应急项目没有得到追认，不能再按应急立项。"),
-    N_("请先向议事会说明；这件事可以提成提案。"),
+    N_("请先向议事会说明；这件事可以转为提案。"),
 )
 
 

@@ -31,7 +31,7 @@ class FindVoter(Form):
         _l("证件号码"), [at_most(40)], render_kw={"autocomplete": "off", "spellcheck": "false"}
     )
     household = StringField(_l("户号"), [at_most(30)], render_kw={"autocomplete": "off"})
-    submit = SubmitField(_l("查找"))
+    submit = SubmitField(_l("搜索"))
 
 
 class Letters(Form):

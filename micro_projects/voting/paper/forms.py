@@ -61,7 +61,7 @@ class FindForm(Form):
     who = StringField(
         _l("证件号码、手机号或者户号"), [required(), at_most(40)], description=_l("当面核对证件以后输入。")
     )
-    find = SubmitField(_l("查找"))
+    find = SubmitField(_l("搜索"))
 
 
 class HandInForm(Form):

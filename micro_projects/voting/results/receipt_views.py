@@ -37,7 +37,7 @@ class FindForm(Form):
         validators=[at_most(200)],
         description=_l("投票时填过校验词的才需要填写，须完全一致。"),
     )
-    submit = SubmitField(_l("查找"))
+    submit = SubmitField(_l("搜索"))
 
 
 @bp.get("/rounds/<code>/find")

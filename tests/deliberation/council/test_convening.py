@@ -210,7 +210,7 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     assert "电梯停运" in get("resident02", "/c/FT-LH/sessions")
     post("resident02", where + "/sign", by="residents")
     assert "已有2人联署，需要50人" in get("worker1", "/c/FT-LH/sessions")
-    assert "刚才这一下没有办成" in post("resident03", where, 409, by="residents", topic="停车")
+    assert "提交失败" in post("resident03", where, 409, by="residents", topic="停车")
     page = get("moderator", "/c/FT-LH/sessions/new", most=20)
     assert "有办理时限，必须列入" in page
     when = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室", "topics": "楼道堆物怎么办"}

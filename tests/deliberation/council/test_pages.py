@@ -323,7 +323,7 @@ def test_a_signature_at_the_counter_under_a_wrong_number_says_so_and_keeps_it(pe
     where = "/c/FT-LH/sessions/requirement"
     people.post("resident01", where, by="residents", topic="电梯停运")
     unknown = people.post("worker1", where + "/sign", 404, by="residents", entry="DEMO9")
-    assert unknown.count("刚才这一下没有办成") == 1
+    assert unknown.count("提交失败") == 1
     assert 'name="entry" value="DEMO9"' in unknown
     asked = {"data": {"by": "residents", "entry": "DEMO9"}, "headers": {"Accept": "application/problem+json"}}
     assert people.of("worker1").post(where + "/sign", **asked).json["status"] == 404

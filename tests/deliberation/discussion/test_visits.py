@@ -259,12 +259,12 @@ def test_a_visit_may_be_called_off_on_its_page(story: Story, client: Client) -> 
     here = f"/visits/{visit.token}/cancel"
     assert client.get(here).status_code == 200
     empty = client.post(here, data={"reason": ""})
-    assert (empty.status_code, "刚才这一下没有办成" in empty.text) == (422, False)  # the form says it
+    assert (empty.status_code, "提交失败" in empty.text) == (422, False)  # the form says it
     assert client.post(here, data={"reason": "暴雨"}).status_code == 303
     for reason, status, why in (("台风<来了>", 409, rules.IS_CANCELLED.why), ("", 422, "请填写")):
         late = client.post(here, data={"reason": reason})  # from another tab: the page has no form any more
         assert late.status_code == status
-        said = late.text.partition("刚才这一下没有办成")[2]
+        said = late.text.partition("提交失败")[2]
         assert why in said
         assert ("readonly>台风&lt;来了&gt;</textarea>" in said) == bool(reason)
     shown = client.get(f"/proposals/{proposal.code}/visits").text

@@ -236,7 +236,7 @@ def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folde
     assert client.get("/disclosures/QH-2/0/parts/leaves").data == (
         db.session.get_one(LogEntry, (old.log_id, old.size)).leaf
     ), "what was signed by nobody is named"
-    assert "钥匙丢失" in client.get("/disclosures/QH-2/0").get_data(as_text=True)
+    assert "密钥丢失" in client.get("/disclosures/QH-2/0").get_data(as_text=True)
     with pytest.raises(DBAPIError, match="log_succeeded"):
         db.session.execute(text("UPDATE log SET size = size + 1 WHERE code = 'QH'"))
     db.session.rollback()

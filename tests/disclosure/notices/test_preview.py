@@ -79,7 +79,7 @@ def test_an_answer_is_shown_first_and_then_exactly_that_is_published(case, reade
     sign_in(reader, case.handler)
     before = counts()
     page, form = shown(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
-    assert page.heading == "公开之前，请看一遍"
+    assert page.heading == "公开前请确认"
     assert ANSWER["answer"] in page.text
     assert "24:00" in page.text  # until when one may appeal
     assert counts() == before

@@ -116,7 +116,7 @@ def test_the_page_says_it_all(beat, client):
     assert "整个系统停了" in page
     assert "0.00%" in page
     client.set_cookie("lang", "en", domain="127.0.0.1")
-    assert "The whole system stood still" in client.get("/uptime").get_data(as_text=True)
+    assert "The whole system was down" in client.get("/uptime").get_data(as_text=True)
 
 
 def test_outages_are_counted_beyond_those_that_are_listed(beat, client):
@@ -124,7 +124,7 @@ def test_outages_are_counted_beyond_those_that_are_listed(beat, client):
     for _ in range(103):
         beat(6)
     page = client.get("/uptime").text
-    assert re.search(r"打不开的次数\D*103\b|\b103\D*打不开的次数", page)
+    assert re.search(r"故障次数\D*103\b|\b103\D*故障次数", page)
     assert "只列出最新的100条。" in page
 
 

@@ -591,7 +591,7 @@ def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: 
     [said] = [one.sentence for one in notices.entries_of(works.project.ref) if one.kind == "notice.released"]
     assert "不因此进入下一步" in said
     page = client.get(f"/notices/{works.code}-E1").get_data(as_text=True)
-    assert ("不因此进入下一步" in page, "已放行" in page) == (True, False)
+    assert ("不因此进入下一步" in page, "已生效" in page) == (True, False)
 
 
 def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:

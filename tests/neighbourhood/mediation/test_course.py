@@ -259,7 +259,7 @@ def test_a_mediator_whom_not_both_accepted_learns_nothing_of_what_was_broken_off
     for who in ("moderator2", "worker3"):
         visits.sees(who, at, 404)
         assert at not in visits.opens(who, "/private").html
-        assert "只给您本人看" not in visits.sees(who, "/letters")
+        assert "您的申请有新进展" not in visits.sees(who, "/letters")
     assert WORDS in visits.sees("resident05", at)
 
 

@@ -53,8 +53,8 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     again = newest()
     for code in (matter.code, again.code):
         page = text(client.get(f"/matters/{code}"))
-        line = page.partition("来龙去脉")[2].partition("</ol>")[0]
-        steps = ("反映", "要花钱", "提成提案", "提案已提交", "D2", "入选", "审定立项", "没有解决，重新反映")
+        line = page.partition("办理经过")[2].partition("</ol>")[0]
+        steps = ("反映", "要花钱", "转为提案", "提案已提交", "D2", "入选", "审定立项", "没有解决，重新反映")
         places = [line.find(step) for step in steps]
         assert -1 not in places, (steps[places.index(-1)], line)
         assert places == sorted(places)
@@ -69,7 +69,7 @@ def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbou
     assert client.post(f"{at}/propose").status_code == 303
     client.post("/sign-out")
     page = text(client.get(at))
-    assert "提成提案" in page
+    assert "转为提案" in page
     assert here.as_("resident05").name not in page
 
 

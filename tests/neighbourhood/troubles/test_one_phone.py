@@ -23,7 +23,7 @@ def test_the_next_has_the_same_trouble_in_their_own_right(inside, clock, founded
 
     first = code_given(visits.presses("", at, "/also"))
     second = visits.presses("", at, "/also")
-    assert "收到了，谢谢您" in second.text
+    assert "提交成功，感谢您的反映" in second.text
     assert code_given(second) != first
 
 

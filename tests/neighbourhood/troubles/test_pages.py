@@ -22,7 +22,7 @@ FORM = "/c/FT-LH/matters/new"
 
 def test_three_words_and_a_photo_without_an_account(here: Neighbourhood, client) -> None:
     form = text(client.get(FORM))
-    assert form.index("先拍一张") < form.index("什么事") < form.index("是哪一类事")
+    assert form.index("拍照上传") < form.index("问题简述") < form.index("问题类型")
     assert "geolocation=(self)" in client.get(FORM).headers["Permissions-Policy"]
     data = {"text": "路灯不亮", "grid": "FT-LH-G1", "photo": (BytesIO(picture()), "lamp.jpg")}
     sent = client.post(FORM, data=data)

@@ -33,7 +33,7 @@ def test_what_a_phone_sends_twice_is_one_answer(here: Neighbourhood, client) -> 
     here.trouble("垃圾没人收", "resident06", grid="FT-LH-G2")
     signed_in(client, "resident40")
     page = text(client.get("/supervise"))
-    assert "今天要跑的事" in page
+    assert "今日巡办" in page
     assert page.count("垃圾堆放") == 1
     address = f"/supervise/matters/{matter.code}"
     assert "垃圾没人收" in text(client.get(address))
@@ -81,7 +81,7 @@ def test_the_phone_tells_where(here: Neighbourhood, page: Page) -> None:
     page.context.set_geolocation({"longitude": lon / 1e6, "latitude": lat / 1e6})
     page.set_viewport_size({"width": 390, "height": 844})
     page.goto("/c/FT-LH/matters/new")
-    page.get_by_label("什么事").fill("路灯不亮")
+    page.get_by_label("问题简述").fill("路灯不亮")
     page.get_by_role("button", name="用手机定位").click()
     page.get_by_text("已经定位").wait_for()
     page.get_by_role("button", name="发给社区").click()

@@ -286,7 +286,7 @@ def test_its_project_is_one_of_one_among_the_figures_before_the_council_met(
     here.begin()
     ordered(here, client)
     here.pass_days(8)
-    assert "approved,提案立了项,1,1" in text(client.get("/c/FT-LH/indicators.csv"))
+    assert "approved,提案立项率,1,1" in text(client.get("/c/FT-LH/indicators.csv"))
 
 
 def test_it_is_not_among_the_proposals_received(here: Neighbourhood, client) -> None:

@@ -105,7 +105,7 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
     first, second = (f"/follow-ups/{one.code}" for one in made)
     stale = visits.opens("auditor", at)
     assert stale.html.count("/follow-ups/") == 2  # none for what was taken back
-    assert visits.presses("auditor", at, second, 422, due="").text.count("还有几处要改") == 1
+    assert visits.presses("auditor", at, second, 422, due="").text.count("请修改以下内容") == 1
     assert visits.presses("auditor", at, second, 422, due=day(works, 0)).text.count("要在将来") == 1
     for one in (first, second):
         visits.presses("auditor", at, one, due=day(works, 1))

@@ -61,7 +61,7 @@ CHECKS = (
         (
             ("notice", N_("公示"), "text"),
             ("on_board_at", N_("登记张贴"), "moment"),
-            ("released_at", N_("放行下一步"), "moment"),
+            ("released_at", N_("公示生效"), "moment"),
             ("hours", N_("张贴了几小时"), "number"),
         ),
     ),
