@@ -108,6 +108,9 @@ class Settings:
     """LISTEN: an address of this machine where `serve` listens too, for nginx on another one; ``0.0.0.0``: all."""
     smtp_allow_plaintext: bool = False
     """SMTP_ALLOW_PLAINTEXT: ``1`` sends the SMTP password unencrypted to a server without STARTTLS (default 0)."""
+    bank_review_above: int = 500
+    """BANK_REVIEW_ABOVE: whole yuan (default 500). Bank lines explained as not project money need a second person,
+    and are flagged for the auditor, when one of them or a place's total for the month is above this amount."""
 
     def clock_now(self) -> Clock:
         """The clock to read; a demo that was loaded lives in a time of its own, which a file in HOME keeps."""
@@ -187,6 +190,7 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         listen=read.text("LISTEN", ""),
         workers=read.number("WORKERS", 2),
         signer=read.flag("SIGNER", "1"),
+        bank_review_above=read.number("BANK_REVIEW_ABOVE", 500),
     )
     _check(settings)
     return settings if settings.secret_key else _with_kept_secret(settings)

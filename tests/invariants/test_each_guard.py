@@ -34,6 +34,7 @@ OWN: dict[str, Tried] = {
     # the guard: rows that are there, with what is wanted of them; what is tried (a table: one more row of it)
     "award_fixed": ({"award": ""}, "UPDATE award SET amount = amount + 1"),
     "award_suspended": ({"suspension": f"state = 'imposed' AND begins_at = '{DAYS[0]}'"}, "award"),
+    "bank_review_fixed": ({"bank_review": ""}, "UPDATE bank_review SET reason = 'other'"),
     "bank_rule_fixed": ({"bank_rule": ""}, "UPDATE bank_rule SET reason = 'other'"),
     "bank_statement_starts": ({}, "bank_statement whole"),
     "contract_awarded": ({}, "contract"),

@@ -18,6 +18,7 @@ from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.statements import actions as statement_actions
 from micro_projects.execution.bank.statements import file as statement_file
+from micro_projects.execution.bank.statements import review_actions, review_queries
 from micro_projects.execution.payments import actions as payments
 from micro_projects.execution.payments import reversal_actions as reversals
 from micro_projects.execution.project import queries as projects
@@ -143,6 +144,12 @@ class Bank(Works):
     @staticmethod
     def _propose(by: Actor, project: Project, payment: PaymentRequest, now: datetime) -> None:
         reversals.propose_reversal(by, project, payment, "bank", "账号不符，银行退汇。", now)
+
+    def confirm_explanations(self) -> None:
+        """The sub-district officer confirms every explanation that waits for a second person."""
+        with act() as now:
+            if pending := [one.review.id for one in review_queries.list_pending(self.place.id)]:
+                review_actions.confirm_explanations(self.as_("officer"), self.place, pending, now)
 
     def imported(self, data: bytes) -> BankStatement:
         """A statement is brought in."""

@@ -17,7 +17,7 @@ from micro_projects.execution.bank.orders import receipt_actions
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.statements import actions as statement_actions
 from micro_projects.execution.bank.statements import file as statement_file
-from micro_projects.execution.bank.statements import match_actions
+from micro_projects.execution.bank.statements import match_actions, review_actions, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.project import parties
@@ -101,6 +101,14 @@ def on_line(do: Any, *more: str, whose: bool = True) -> Try:
     return attempt
 
 
+def review(w: Works, by: Actor, now: datetime, n: int) -> None:
+    """A second person confirms an explanation."""
+    place = w.founded.place()
+    review_actions.confirm_explanations(
+        by, place, [pick(review_queries.list_pending(place.id), n).review.id], now
+    )
+
+
 ACTS: dict[str, tuple[Try, ...]] = {
     "bank.open_account": (open_account,),
     "bank.enter_account": (enter,),
@@ -112,6 +120,7 @@ ACTS: dict[str, tuple[Try, ...]] = {
     "bank.import_statement": (bring,),
     "bank.match": (lambda w, by, now, n: match_actions.match_lines(by, w.founded.place(), own(w), now),),
     "bank.settle": (on_line(match_actions.settle, "fee", WHY),),
+    "bank.review": (review,),
     "bank.confirm_receipt": (
         lambda w, by, now, n: receipt_actions.confirm_receipt(by, w.project, payment(w, n), now),
     ),
@@ -120,4 +129,4 @@ ACTS: dict[str, tuple[Try, ...]] = {
     "bank.call_off_order": (on_order(order_actions.call_off, WHY),),
 }
 """By the act's name."""
-LOOKS = {"bank.look", "bank.voucher"}
+LOOKS = {"bank.look", "bank.voucher", "bank.read_lines"}

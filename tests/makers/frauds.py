@@ -211,6 +211,7 @@ class Town(Bank):
         with act() as now:
             finance = self.as_("finance")
             match_actions.settle(finance, self.place, self.account, line, "other_money", "和项目无关。", now)
+        self.confirm_explanations()
 
     @kept
     def year(self) -> Town:

@@ -16,17 +16,37 @@ def xml(
     name: str = "青禾1号工程有限公司",
     tax: str = "116.50",
     on: date = ISSUED,
+    buyer: str = "莲花社区居委会",
 ) -> bytes:
     """In the format of 2023, with a line whose sum is not the invoice's."""
     return f"""<?xml version="1.0" encoding="UTF-8"?>
 <EInvoice><Header><EIid>{NUMBER}</EIid><Version>0.32</Version></Header><EInvoiceData>
 <SellerInformation><SellerIdNum>{seller}</SellerIdNum><SellerName>{name}</SellerName></SellerInformation>
-<BuyerInformation><BuyerName>莲花社区居委会</BuyerName></BuyerInformation>
+<BuyerInformation><BuyerName>{buyer}</BuyerName></BuyerInformation>
 <BasicInformation><TotalAmWithoutTax>3883.50</TotalAmWithoutTax><TotalTaxAm>{tax}</TotalTaxAm>
 <TotalTax-includedAmount>{total}</TotalTax-includedAmount><RequestTime>2026-03-01 10:00:00</RequestTime>
 </BasicInformation><IssuItemInformation><ItemName>*家具*座椅</ItemName><Amount>1.00</Amount></IssuItemInformation>
 </EInvoiceData><TaxSupervisionInfo><InvoiceNumber>{NUMBER}</InvoiceNumber><IssueTime>{on}</IssueTime>
 </TaxSupervisionInfo></EInvoice>""".encode()
+
+
+def xbrl(seller: str = "", total: str = "4000.00") -> bytes:
+    """In the XBRL form, which an OFD carries as an attachment."""
+    code = "TaxpayerIdentificationNumberUnifiedSocialCreditCode"
+    facts = {
+        "NumberOfInvoice": NUMBER,
+        "DateOfIssue": ISSUED,
+        "NameOfSeller": "青禾1号工程有限公司",
+        f"{code}OfSeller": seller,
+        "NameOfPurchaser": "莲花社区居委会",
+        f"{code}OfPurchaser": "55440300DEM000001X",
+        "TaxIncludedAmountInFigures": total,
+        "TotalTaxAmount": "116.50",
+    }
+    body = "".join(f"<inv:{name}>{value}</inv:{name}>" for name, value in facts.items())
+    return (
+        f'<xbrl xmlns="http://www.xbrl.org/2003/instance" xmlns:inv="urn:example:inv">{body}</xbrl>'.encode()
+    )
 
 
 def packed(parts: dict[str, bytes]) -> bytes:

@@ -24,7 +24,7 @@ voting.print_again voting.print_letters voting.print_one voting.sheet
 """The page stays where it is; the file is kept nowhere."""
 SHOWS_A_SECRET = """
 audits.unmask conduct.read_hidden neighbourhood.reveal notices.identity notices.reveal_redaction projects.quote
-voting.take
+voting.take bank.read_lines
 """
 """In no address, no session; looking again is another look, and journalled as one. A quotation is sealed once:
 sent again it is refused."""

@@ -43,6 +43,7 @@ LOGINS = (
 COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "auditor", "admin")
 """Whose questions are counted."""
 MORE = {
+    "audits.desk": 13,  # one statement for each group of red flags
     "front.desk": 40,
     "council.convene": 21,
     "council.convene_post": 21,

@@ -18,6 +18,8 @@ ACTS = {
     "bank.import_statement": role("finance"),
     "bank.match": role("finance"),
     "bank.settle": role("finance"),
+    "bank.review": role("finance", "officer", "district"),
+    "bank.read_lines": role("auditor"),
     "bank.undo_match": role("finance"),
     "bank.confirm_receipt": role("contractor"),
     "bank.reconcile": THE_CLOCK,

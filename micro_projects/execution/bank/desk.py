@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.execution.bank import desk_queries
+from micro_projects.execution.bank.statements import review_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
@@ -15,11 +16,13 @@ BACK = N_("登记%(name)s的收款账户：“%(project)s”有出资要退回")
 ORDER = N_("%(place)s：%(count)d笔款等您交给银行")
 OPEN = N_("%(place)s：%(count)d笔款付不出去，请先登记付款账户")
 DECIDE = N_("%(place)s：%(count)d笔银行流水，等您核对")
+REVIEW = N_("%(place)s：复核%(count)d笔银行流水的说明")
+SECOND_PERSON = N_("由另一位财务或街道专员复核")
 ENTER = N_("填写单位的收款账户，核实后才能收到款项")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for somebody here; at most three statements for finance, one for a firm."""
+    """What waits for somebody here; at most four statements for finance, one for a firm."""
     items = []
     if "finance" in actor.roles:
         items += [
@@ -35,6 +38,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             DeskItem(DECIDE, "bank.undecided", {"place": w.code}, None, {"place": w.place, "count": w.size})
             for w in desk_queries.to_decide(actor)
         ]
+    if actor.roles & {"finance", "officer", "district"}:
+        items += [_make_review_task(actor, one) for one in review_queries.count_pending(actor)]
     if actor.roles & {"officer", "worker"}:
         items += [
             DeskItem(
@@ -49,3 +54,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if "contractor" in actor.roles and desk_queries.lacks_account(actor):
         items.append(DeskItem(ENTER, "bank.firm_account", {}))
     return items
+
+
+def _make_review_task(actor: Actor, one: review_queries.ToReview) -> DeskItem:
+    """A task for a second person; for the author, or an administrator, a note that it waits for one."""
+    waits = not one.by_others or "admin" in actor.roles
+    facts = {"place": one.place, "count": one.size if waits else one.by_others}
+    blocked = (SECOND_PERSON,) if waits else ()
+    return DeskItem(
+        REVIEW, "bank.review_explanations", {"place": one.code}, None, facts, blocked, waits=waits
+    )

@@ -26,6 +26,7 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.queries import PAID_OUT, in_places, left_to_order, refunds_to_order
 from micro_projects.execution.bank.statements.queries import unmatched
+from micro_projects.execution.bank.statements.review_queries import is_pending
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges.models import Pledge
@@ -169,7 +170,7 @@ def _to_decide(actor: Actor) -> Executable:
         .select_from(BankLine)
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .join(Place, Place.id == PayingAccount.place_id)
-        .where(BankLine.account_id.in_(kept), unmatched())
+        .where(BankLine.account_id.in_(kept), unmatched(), ~is_pending())
         .group_by(Place.name, Place.code)
     )
 

@@ -154,3 +154,15 @@ class Settle(Form):
         [required(), at_most(500)],
         description=_l("比如看过哪张回单。给审计员看，不公开。"),
     )
+
+
+class ReviewExplanations(Form):
+    """The second person's decision on explanations of bank lines."""
+
+    reviews = _several(_l("哪几笔"))
+    reason = TextAreaField(
+        _l("退回理由"),
+        [at_most(500)],
+        description=_l("退回时才填。给财务和审计员看，不公开。"),
+        render_kw={"rows": 2},
+    )

@@ -171,3 +171,18 @@ CONFIRMED_BEFORE_PAID = Refusal(
     N_("钱到了的，请承接单位另开收据交给街道财务；没有到的，请马上告诉财务。"),
     404,
 )
+OWN_EXPLANATION = Refusal(
+    "own_bank_explanation",
+    N_("这条说明是您自己写的，不能由您复核。"),
+    N_("请另一位财务或街道专员复核。"),
+    403,
+)
+REVIEW_CLOSED = Refusal(
+    "bank_review_closed",
+    N_("选中的说明里，有的已经复核过或者改过了，这次没有保存。"),
+    N_("请按现在的清单重新选择。"),
+)
+REJECTION_NEEDS_REASON = Refusal(
+    "bank_rejection_needs_reason", N_("退回说明要写理由。"), N_("请填写退回理由，再按“退回财务”。"), 422
+)
+NO_LINES_TO_REVIEW = Refusal("no_lines_to_review", N_("没有选要复核的流水。"), N_("请至少勾选一笔。"), 422)

@@ -110,6 +110,20 @@ def is_like(who: str, words: str, name: str, text: str) -> bool:
     return named and plain_name(words) in plain_name(text)
 
 
+def find_months_above(limit: Money, explained: Iterable[tuple[date, Money]]) -> set[date]:
+    """The months, by their first day, in which these lines total more than `limit`. Receipts do not offset payments."""
+    totals: dict[date, int] = {}
+    for booked_on, amount in explained:
+        month = booked_on.replace(day=1)
+        totals[month] = totals.get(month, 0) + abs(amount.fen)
+    return {month for month, total in totals.items() if total > limit.fen}
+
+
+def next_month(day: date) -> date:
+    """The first day of the month after `day`."""
+    return (day.replace(day=1) + timedelta(days=31)).replace(day=1)
+
+
 # -- orders ---------------------------------------------------------------------------------------------
 
 

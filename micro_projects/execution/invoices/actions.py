@@ -25,6 +25,8 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
             payment_id=request.id,
             issued_on=details.issued_on,
             seller=details.said.seller if details.said else firm.name,
+            buyer=details.said.buyer if details.said else None,
+            buyer_code=details.said.buyer_code if details.said else None,
             total=request.amount,
             tax=details.tax,
             is_read=details.said is not None,

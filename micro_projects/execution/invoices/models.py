@@ -43,6 +43,9 @@ class Invoice(Base):
     issued_on: Mapped[date] = mapped_column()
     seller: Mapped[str]
     """The seller's name as the invoice writes it."""
+    buyer: Mapped[str | None]
+    """The buyer's name on an electronic invoice. NULL for typed invoices and those stored before schema 0051."""
+    buyer_code: Mapped[str | None]
     total: Mapped[Money]
     """What is to be paid, tax included."""
     tax: Mapped[Money] = mapped_column()

@@ -8,10 +8,16 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, select
 
+from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people import queries as people
+from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.invoices.models import Invoice
+from micro_projects.execution.invoices.reading import read
+from micro_projects.execution.invoices.rules import PayingBody
 from micro_projects.execution.project.models import (
     Award,
     Contract,
@@ -21,6 +27,7 @@ from micro_projects.execution.project.models import (
     Project,
 )
 from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused
 
 
 class Known(NamedTuple):
@@ -44,6 +51,44 @@ def _select_of(request_id: int) -> Select[Invoice, File]:
         .outerjoin(File, File.id == PaymentRequest.file_id)
         .where(PaymentRequest.id == request_id)
     )
+
+
+class Buyer(NamedTuple):
+    """Whom an invoice is made out to; empty when that could not be read."""
+
+    name: str = ""
+    code: str = ""
+
+
+def read_buyer(known: Known) -> Buyer:
+    """The stored buyer. Electronic invoices from before schema 0051 have none, so their file is read again."""
+    invoice, file = known
+    if invoice is None or not invoice.is_read:
+        return Buyer()
+    if invoice.buyer is not None:
+        return Buyer(invoice.buyer, invoice.buyer_code or "")
+    if file is None:
+        return Buyer()
+    try:
+        said, _ = read(storage.read(file.token, "document"))
+    except (FileNotFoundError, Refused):
+        return Buyer()
+    return Buyer(said.buyer, said.buyer_code)
+
+
+def find_paying_bodies(path: str) -> list[PayingBody]:
+    """The owner of the account that pays for a place; until one is registered, the sub-district or the community."""
+    in_use = (PayingAccount.place_id == Place.id) & PayingAccount.closed_at.is_(None)
+    rows = db.session.execute(
+        select(Place.name, Place.level, PayingAccount.holder)
+        .outerjoin(PayingAccount, in_use)
+        .where(Place.path.in_(people.above(path)))
+        .order_by(Place.path)
+    ).all()
+    names = [row.name for row in rows]
+    bodies = [(row.level, PayingBody(names[:depth], row.holder or "")) for depth, row in enumerate(rows, 1)]
+    with_account = [body for _, body in bodies if body.holder]
+    return with_account[-1:] or [body for level, body in bodies if level in ("subdistrict", "community")]
 
 
 def firm(request: PaymentRequest) -> Contractor:

@@ -1,7 +1,8 @@
 """What an electronic invoice says of itself. Pure; nothing in it is trusted to be small, whole or harmless.
 
 数电票 come as XML, as OFD (GB/T 33190: a ZIP of XML, whose tags say which text of the page is which field), or as the
-ZIP that the tax service hands out with both. Invoices from before carry their XML inside the OFD.
+ZIP that the tax service hands out with both. Older invoices carry their XML inside the OFD, in the tax
+service's format or as XBRL. The tax service's signature is not checked.
 """
 
 from __future__ import annotations
@@ -26,15 +27,32 @@ NOT_AN_INVOICE = Refusal(
     N_("请上传从电子税务局下载的 XML、OFD 或 ZIP 原文件；没有的，上传发票的照片或 PDF，再照着填写。"),
     422,
 )
+RED_INVOICE = Refusal(
+    "red_invoice",
+    N_("这是一张红字发票（金额为负数，用来冲销原发票），不能用来请款。"),
+    N_("请上传重新开具的蓝字发票。被冲销的发票已经用于请款的，请告知街道财务。"),
+    422,
+)
 FIELDS = {
-    "number": ("InvoiceNumber", "EIid", "InvoiceNo"),
-    "on": ("IssueTime", "IssueDate", "RequestTime"),
-    "seller": ("SellerName",),
-    "seller_code": ("SellerIdNum", "SellerTaxID"),
-    "total": ("TotalTax-includedAmount", "TaxInclusiveTotalAmount"),
-    "tax": ("TotalTaxAm", "TaxTotalAmount"),
+    "number": ("InvoiceNumber", "EIid", "InvoiceNo", "NumberOfInvoice"),
+    "on": ("IssueTime", "IssueDate", "DateOfIssue", "RequestTime"),
+    "seller": ("SellerName", "NameOfSeller"),
+    "seller_code": (
+        "SellerIdNum",
+        "SellerTaxID",
+        "TaxpayerIdentificationNumberUnifiedSocialCreditCodeOfSeller",
+    ),
+    "buyer": ("BuyerName", "NameOfPurchaser"),
+    "buyer_code": (
+        "BuyerIdNum",
+        "BuyerTaxID",
+        "TaxpayerIdentificationNumberUnifiedSocialCreditCodeOfPurchaser",
+    ),
+    "total": ("TotalTax-includedAmount", "TaxInclusiveTotalAmount", "TaxIncludedAmountInFigures"),
+    "tax": ("TotalTaxAm", "TaxTotalAmount", "TotalTaxAmount"),
 }
-"""What the tax service's formats call each field: that of 2023, and that of 2019."""
+"""What the tax service's formats call each field: that of 2023, that of 2019, and XBRL."""
+_NEGATIVE = re.compile(r"[¥￥\s]*[-−－]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +65,8 @@ class Said:
     seller_code: str
     total: Money
     tax: Money
+    buyer: str = ""
+    buyer_code: str = ""
 
 
 def read(body: bytes) -> tuple[Said, bytes]:
@@ -62,6 +82,8 @@ def read(body: bytes) -> tuple[Said, bytes]:
     except (BadZipFile, zlib.error, EOFError, RuntimeError, NotImplementedError, ValueError) as broken:
         raise Refused(NOT_AN_INVOICE) from broken
     except Refused as refused:
+        if refused.refusal is RED_INVOICE:
+            raise
         raise Refused(NOT_AN_INVOICE) from refused
 
 
@@ -81,7 +103,12 @@ def _part(parts: ZipFile, one: ZipInfo) -> bytes:
 
 def _of_package(parts: ZipFile) -> tuple[Said, bytes]:
     """The first invoice among what was handed out together: the XML, which is the original, before the OFD."""
-    wanted = [one for end in (".xml", ".ofd") for one in _listed(parts) if one.filename.lower().endswith(end)]
+    wanted = [
+        one
+        for end in (".xml", ".xbrl", ".ofd")
+        for one in _listed(parts)
+        if one.filename.lower().endswith(end)
+    ]
     for one in wanted[:4]:
         body = _part(parts, one)
         try:
@@ -89,8 +116,11 @@ def _of_package(parts: ZipFile) -> tuple[Said, bytes]:
                 return _said(_texts(parse(body)[1])), body
             with ZipFile(BytesIO(body)) as inner:
                 return _of_ofd(inner), body
-        except (Refused, BadZipFile):
+        except BadZipFile:
             continue
+        except Refused as refused:
+            if refused.refusal is RED_INVOICE:
+                raise
     raise Refused(NOT_AN_INVOICE)
 
 
@@ -99,6 +129,15 @@ def _of_ofd(parts: ZipFile) -> Said:
     original = next((one for one in listed if one.filename.endswith("/original_invoice.xml")), None)
     if original is not None:
         return _said(_texts(parse(_part(parts, original))[1]))
+    attached = [one for one in listed if re.search(r"/Attachs/[^/]+\.(xml|xbrl)$", one.filename)]
+    for one in attached[:4]:
+        try:
+            root = parse(_part(parts, one))[1]
+            if root.name == "xbrl":
+                return _said(_texts(root))
+        except Refused as refused:
+            if refused.refusal is RED_INVOICE:
+                raise
     tags = next((one for one in listed if one.filename.endswith("/Tags/CustomTag.xml")), None)
     require(tags is not None, NOT_AN_INVOICE)
     assert tags is not None
@@ -143,6 +182,7 @@ def _said(texts: dict[str, str]) -> Said:
     day = re.match(r"(\d{4})\D?(\d{1,2})\D?(\d{1,2})", told["on"])
     require(day and told["number"] and told["total"] and told["seller"], NOT_AN_INVOICE)
     assert day is not None
+    require(not _NEGATIVE.match(told["total"]), RED_INVOICE)
     tax = Money.parse(told["tax"]) if re.search(r"\d", told["tax"]) else ZERO  # free of tax: *** or 免税
     year, month, of_month = (int(part) for part in day.groups())
     return Said(
@@ -152,4 +192,6 @@ def _said(texts: dict[str, str]) -> Said:
         told["seller_code"],
         Money.parse(told["total"]),
         tax,
+        told["buyer"],
+        told["buyer_code"],
     )

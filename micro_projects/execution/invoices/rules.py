@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
+from micro_projects.execution.bank.rules import plain_name
 from micro_projects.execution.invoices.reading import Said
-from micro_projects.execution.payments.rules import invoice_number
+from micro_projects.execution.payments.rules import Condition, invoice_number
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
 
@@ -77,3 +80,37 @@ def compare(details: Details, firm: tuple[str, str], number: str, amount: Money,
         require((said.issued_on, said.tax) == (details.issued_on, details.tax), OTHER_DETAILS)
     require(details.issued_on <= today, NOT_YET_ISSUED)
     require(details.tax < amount, TAX_TOO_HIGH)
+
+
+_REGION = "(?:[^省市区]{2,3}省|[^省市区]{2,5}自治区)?(?:[^省市区]{2,7}(?:市|州|盟|地区))?"  # zh only
+_OFFICE = "(?:居委会|居民委员会|村委会|民委员会|委会|工作站|党群服务中心|办事处|人民政府)?"  # zh only
+
+
+@dataclass(frozen=True, slots=True)
+class PayingBody:
+    """Who pays for a project, and so whom its invoices must be made out to."""
+
+    places: Sequence[str]
+    """Names from the district down to the place that pays."""
+    holder: str = ""
+    """The holder of its paying account, if one is registered."""
+
+    @property
+    def name(self) -> str:
+        """The name to show."""
+        return self.holder or self.places[-1]
+
+    def matches(self, buyer: str) -> bool:
+        """Whether `buyer` is the account holder or the place's office, as in 深圳市青禾区福田坊街道办事处."""
+        *above, own = (re.escape(plain_name(place)) for place in self.places)
+        official = _REGION + "".join(f"(?:{place})?" for place in above) + own + _OFFICE
+        name = plain_name(buyer)
+        return name == plain_name(self.holder) or re.fullmatch(official, name) is not None
+
+
+def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
+    """The payment condition on the buyer. It is public, so it never names a wrong buyer, who may be a person."""
+    if any(body.matches(buyer) for body in bodies):
+        return Condition(True, N_("发票的购买方是付款单位。"))
+    text = N_("发票的购买方不是付款单位（%(payer)s），暂不能付款。请退回这笔请款，重开发票。")
+    return Condition(False, text, {"payer": bodies[0].name}, "contractor")

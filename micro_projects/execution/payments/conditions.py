@@ -11,6 +11,8 @@ from flask_babel import gettext as _
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes import queries as freeze_queries
+from micro_projects.execution.invoices import queries as invoices
+from micro_projects.execution.invoices.rules import check_buyer
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.rules import Condition
@@ -61,8 +63,17 @@ def to_request(
     ]
 
 
-def to_release(project: Project, request: PaymentRequest, by: Actor | None, now: datetime) -> list[Condition]:
-    """Of a request that waits to be paid. `by` is who reads it: one who had a hand in it cannot release it."""
+def to_release(
+    project: Project,
+    request: PaymentRequest,
+    by: Actor | None,
+    now: datetime,
+    buyer: invoices.Buyer | None = None,
+) -> list[Condition]:
+    """Of a request that waits to be paid. `by` is who reads it: one who had a hand in it cannot release it.
+
+    `buyer` is that of its invoice, if the caller has read it already.
+    """
     hands = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
     if request.milestone_id is not None:
@@ -80,6 +91,10 @@ def to_release(project: Project, request: PaymentRequest, by: Actor | None, now:
         conditions.append(payment_rules.money_there(request.amount, left))
         plan = settlement_queries.plan(contract.id)
         conditions += _last_part(project, contract, request.amount, now, plan.whole - plan.released)
+    if buyer is None:
+        buyer = invoices.read_buyer(invoices.of(request))
+    if buyer.name:
+        conditions.append(check_buyer(buyer.name, invoices.find_paying_bodies(project.path)))
     assert project.cycle_id is not None
     stopped = [freeze.document for freeze in freeze_queries.over(project.id, project.cycle_id)]
     conditions += [payment_rules.not_frozen(stopped), *payment_rules.not_held(parties.holds(project))]

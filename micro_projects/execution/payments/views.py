@@ -14,6 +14,7 @@ from micro_projects.execution.blueprint import bp
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.invoices import queries as invoices
+from micro_projects.execution.invoices.rules import check_buyer
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
@@ -72,16 +73,19 @@ def payment(code: str, number: int) -> Any:
     line = page_queries.payment(whole.project.id, number)
     classify = may(by, "project.classify", whole.project.place_id, whole.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
+    known = invoices.of(line.request) if by else None
+    buyer = invoices.read_buyer(known) if known else None
     return render_template(
         "execution/payments/payment.html",
         whole=whole,
         project=whole.project,
         line=line,
         request_=line.request,
-        conditions=_conditions(whole.project, line.request),
+        conditions=_conditions(whole.project, line.request, buyer),
         **_buttons(whole, line.request, by),
         classify=classify,
-        known=invoices.of(line.request) if by else None,
+        known=known,
+        buyer=buyer,
         may_open=by is not None and _may_open(whole, line.request, by),
         codes=budget.of_payment(whole.project, line.request) if classify else None,
         reversal=reversal,
@@ -133,13 +137,15 @@ def _buttons(whole: page_queries.Whole, request: PaymentRequest, by: Actor | Non
     return {"returns": returns, "carries": True}
 
 
-def _conditions(project: Project, request: PaymentRequest) -> list[dict[str, Any]]:
+def _conditions(
+    project: Project, request: PaymentRequest, buyer: invoices.Buyer | None
+) -> list[dict[str, Any]]:
     """Each condition as people read it; none once it is paid or sent back."""
     if request.state not in queries.OPEN_PAYMENTS:
         return []
     by = me_or_none()  # whether somebody had a hand in it matters to those who could release it
     finance = by if may(by, "project.release_payment", project.place_id, project.path) else None
-    conditions = payment_conditions.to_release(project, request, finance, now())
+    conditions = payment_conditions.to_release(project, request, finance, now(), buyer)
     return [
         {
             "met": one.met,
@@ -194,6 +200,8 @@ def request_payment(code: str) -> Any:
         lede=_("节点核实后才能请款；另外两个人核对、拨付，三步由三个不同的人办。"),
         label=_("提交请款"),
         template="execution/payments/request_payment.html",
+        check_buyer=check_buyer,
+        paying_bodies=lambda: invoices.find_paying_bodies(project.path),
         files=True,
         back=url_for("projects.payments", code=code),
     )

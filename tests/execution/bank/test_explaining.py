@@ -77,10 +77,13 @@ def test_one_reason_for_many_lines_and_for_those_to_come(bank: Bank, client: Cli
     one_left = finance.post(explain, 422, lines=both[:1], **SAID, remember="y", words="工资")
     assert "有1笔同样的流水没有勾选" in one_left
     finance.post(explain, lines=both, **SAID, remember="y", words="工资", who="")
+    bank.confirm_explanations()
     assert open_(bank) == [Money.yuan(-4_000), Money(-8_800), Money(-45_600)]
     finance.post(explain, 409, lines=both, **SAID)
 
     wages(bank, 4)
+    assert len(open_(bank)) == 8  # a rule does not replace the second person
+    bank.confirm_explanations()
     assert len(open_(bank)) == 6
     assert "照规则说明" in finance.get("/c/FT-LH/bank/statements/2")
     rules = "/c/FT-LH/bank/rules"
@@ -126,6 +129,7 @@ def test_a_rule_sees_the_lines_that_came_while_its_form_was_read(bank: Bank) -> 
     with act() as now:
         explain_actions.remember(finance, bank.place, [*keys, "2-5"], *said, now, only)
     wages(bank, 5)
+    bank.confirm_explanations()
     assert (len(open_(bank)), Money(-45_600) in open_(bank)) == (12, False)
     kept = db.session.execute(
         select(BankMatch.by_hand, BankMatch.sent_back, BankMatch.reason, BankMatch.at)

@@ -109,6 +109,7 @@ class Play:
                 with act() as now:
                     given = (bank.as_("finance"), bank.place, bank.account, row.line)
                     match_actions.settle(*given, choice, "上一次退回的", now)
+                bank.confirm_explanations()
 
     def reverse(self) -> None:
         if any(one.amount == SUM for one in self.booked):

@@ -122,6 +122,7 @@ def as_one_sum(bank: Bank) -> list[str]:
 def says(bank: Bank, where: str, **said: str) -> None:
     bank.clock.forward(timedelta(seconds=1))
     Visits(bank.app, bank.clock).sends("finance", f"{LINES}/{where}", reason="见回单", **said)
+    bank.confirm_explanations()
 
 
 def seen(bank: Bank) -> tuple[int, int, int]:

@@ -50,6 +50,7 @@ def test_what_finance_found_to_be_something_else_did_not_come_back(bank: Bank) -
     assert "退回了这笔款" in pages.read("", "/payments/1")
     said = {"what": "other_money", "reason": "是办公室装修的押金"}
     Visits(bank.app, bank.clock).sends("finance", "/c/FT-LH/bank/statements/1/2", **said)
+    bank.confirm_explanations()
     assert "确认收到¥4,000.00" in pages.read("contractor1", "/payments/1")
 
 

@@ -44,6 +44,7 @@ def line(bank: Bank) -> BankLine:
 def settle(bank: Bank, choice: str, reason: str = "看过回单") -> None:
     with act() as now:
         match_actions.settle(bank.as_("finance"), bank.place, bank.account, line(bank), choice, reason, now)
+    bank.confirm_explanations()
 
 
 def test_a_line_with_the_payments_code_is_the_payment(bank: Bank) -> None:

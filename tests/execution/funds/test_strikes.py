@@ -354,6 +354,7 @@ def test_it_stays_a_difference_of_the_month_and_a_red_flag(bank: Bank) -> None:
         by = bank.as_("finance")
         for row in statement_queries.undecided_of([bank.account.id]):
             match_actions.settle(by, bank.place, bank.account, row.line, "other_money", "别的事", now)
+    bank.confirm_explanations()
     compared = comparison(bank.cycle, bank.now)
     assert [one.on for one in compared.explained] == [days[1]]
     assert [one.on for one in compared.not_in_ledger] == [days[0]]

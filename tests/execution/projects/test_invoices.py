@@ -31,6 +31,8 @@ REGISTER = "/c/FT-LH/bank/invoices"
     [
         invoices.xml(seller=credit(1)),
         invoices.ofd(credit(1)),
+        invoices.xbrl(credit(1)),
+        invoices.packed({"OFD.xml": b"<a/>", "Doc_0/Attachs/inv_ord_issuer_1.xml": invoices.xbrl(credit(1))}),
         invoices.packed(
             {"a.pdf": b"%PDF", "a.ofd": invoices.ofd(credit(1)), "a.xml": invoices.xml(seller=credit(1))}
         ),
@@ -64,7 +66,6 @@ LAUGHS = b'<!DOCTYPE a [<!ENTITY a "aa"><!ENTITY b "&a;&a;">]>' + invoices.xml()
         invoices.ofd()[:-40],
         b"PK\x03\x04",
         b"<EInvoice>",
-        invoices.xml(total="-4000.00"),
         invoices.xml().replace(b"2026-03-02", b"2026-13-42"),
     ],
     ids=lambda body: str(len(body)),

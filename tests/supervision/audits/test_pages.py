@@ -129,7 +129,7 @@ def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, cl
     assert offered("/audit") == ["FT"]
     assert offered("/audit?place=FT") == ["FT-LH", "FT-XM"]
     assert offered("/audit?place=FT-LH") == []
-    assert "固定的16项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
+    assert "固定的17项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
     assert client.get("/audit?place=nowhere").status_code == 404
 
 

@@ -62,3 +62,4 @@ def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
     assert len(honest) == 12
     assert {code for code in honest if code in said} == set()
     assert len(rows["bank"]) == 2
+    assert [row.total.fen for row in rows["explained"]] == [2_600_00]

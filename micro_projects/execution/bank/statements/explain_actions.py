@@ -16,8 +16,9 @@ from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.seals import Words
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule
-from micro_projects.execution.bank.statements import explain_queries
+from micro_projects.execution.bank.statements import explain_queries, review_queries
 from micro_projects.execution.bank.statements.explain_queries import Foreign
+from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -52,6 +53,13 @@ def explain(
     )
 
 
+def explain_or_propose(
+    by: Actor, place: Place, line: BankLine, ground: str, reason: str, now: datetime
+) -> None:
+    """Explain one line, or above the limit leave it to a second person. The caller has checked permission."""
+    _store(by, place, [_Said(line, ground, reason, None)], now)
+
+
 def explain_together(
     by: Actor,
     place: Place,
@@ -84,25 +92,40 @@ def _explain_all(
     lines = {one.key: one.line for one in there}
     require(set(keys) <= lines.keys(), refusals.NOT_TOGETHER)
     chosen = [lines[key] for key in dict.fromkeys(keys)]
-    _keep(by, place, [_Said(line.id, ground, reason, rule.id if rule else None) for line in chosen], now)
+    _keep(by, place, [_Said(line, ground, reason, rule) for line in chosen], now)
 
 
 class _Said(NamedTuple):
     """What is said of a line, by hand or by a rule."""
 
-    line_id: int
+    line: BankLine
     ground: str
     reason: str
-    rule_id: int | None
+    rule: BankRule | None
 
 
-def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> None:
-    """What `explain` does, for many lines and journalled."""
+def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
+    count = _store(by, place, said, now)
+    journal.write(by, "bank.explain", None, now, place=place.id, lines=[one.line.id for one in said])
+    return count
+
+
+def _store(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
+    """Store explanations and count those in effect: in a month above the limit they wait for a second person."""
     db.session.flush()
-    alike = (by.id, bulk.stored(now), "")
-    columns = "line_id ground reason rule_id by_hand by_id at undone_reason"
-    bulk.put(BankMatch, columns, [(*one, one.rule_id is None, *alike) for one in said])
-    journal.write(by, "bank.explain", None, now, place=place.id, lines=[one.line_id for one in said])
+    above = review_queries.find_months_to_review(place.id, [one.line for one in said])
+    at = bulk.stored(now)
+    matches, reviews = [], []
+    for line, ground, reason, rule in said:
+        row = (line.id, ground, reason, rule.id if rule else None, at)
+        if line.booked_on.replace(day=1) in above:
+            reviews.append((*row, rule.by_id if rule else by.id))
+        else:
+            matches.append((*row, by.id, rule is None, ""))
+    columns = "line_id ground reason rule_id at by_id"
+    bulk.put(BankMatch, f"{columns} by_hand undone_reason", matches)
+    bulk.put(BankReview, columns, reviews)
+    return len(matches)
 
 
 def remember(
@@ -163,13 +186,11 @@ def explain_remembered(
     fitting = [(one.line, next((rule for rule in kept if rule.fits(one.words)), None)) for one in waiting]
     undone = explain_queries.undone([line.id for line, like in fitting if like])
     said = [
-        _Said(line.id, like.rule.ground, like.rule.reason, like.rule.id)
+        _Said(line, like.rule.ground, like.rule.reason, like.rule)
         for line, like in fitting
         if like is not None and line.id not in undone
     ]
-    if said:
-        _keep(by, place, said, now)
-    return len(said)
+    return _keep(by, place, said, now) if said else 0
 
 
 def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:

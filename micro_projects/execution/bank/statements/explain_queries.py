@@ -17,8 +17,9 @@ from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.accounts.seals import Words
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, PayeeAccount
 from micro_projects.execution.bank.refusals import NO_SUCH
-from micro_projects.execution.bank.statements import ledger_queries
+from micro_projects.execution.bank.statements import ledger_queries, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.queries import may_be
 from micro_projects.execution.funds.strikes.standing_queries import struck_sums
@@ -52,7 +53,7 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
     """
     accounts = queries.accounts(place.id)
     ids = [one.id for one in accounts]
-    rows = statement_queries.undecided_of(ids, only=only)
+    rows = statement_queries.undecided_of(ids, only=(*only, ~review_queries.is_pending()))
     if not rows:
         return []
     single = ledger_queries.movements(place.path)
@@ -131,12 +132,15 @@ def _firms_in(path: str) -> Executable:
 
 
 def undone(line_ids: Sequence[int]) -> set[int]:
-    """Lines whose explanation somebody took back: no rule gives it to them again."""
-    query = select(BankMatch.line_id).where(
-        BankMatch.line_id.between(min(line_ids, default=0), max(line_ids, default=0)),
-        BankMatch.undone_at.is_not(None),
-        BankMatch.posting_id.is_(None),
+    """Lines whose explanation somebody took back or rejected: no rule gives it to them again."""
+    span = (min(line_ids, default=0), max(line_ids, default=0))
+    taken_back = select(BankMatch.line_id).where(
+        BankMatch.line_id.between(*span), BankMatch.undone_at.is_not(None), BankMatch.posting_id.is_(None)
     )
+    rejected = select(BankReview.line_id).where(
+        BankReview.line_id.between(*span), BankReview.rejected_reason.is_not(None)
+    )
+    query = taken_back.union(rejected)
     return set(db.session.scalars(query)) & set(line_ids) if line_ids else set()
 
 

@@ -16,7 +16,7 @@ from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.answering import mine
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import ExplainTogether, FindLike
-from micro_projects.execution.bank.statements import explain_actions, explain_queries
+from micro_projects.execution.bank.statements import explain_actions, explain_queries, review_queries
 from micro_projects.execution.bank.statements.explain_queries import Foreign
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
@@ -58,6 +58,7 @@ def explain_lines(place: str) -> Any:
             find=find,
             form=form,
             count=len(found),
+            limit=review_queries.get_limit(),
             extra=lines(refused),
         )
 

@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any
 
 from flask import url_for
 from flask_babel import gettext as _
 
+from micro_projects.community.people import queries as people
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import BankLine
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.rules import Movement, Shown
-from micro_projects.execution.bank.statements import ledger_queries
+from micro_projects.execution.bank.statements import ledger_queries, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.back_queries import RefundOut
+from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.execution.bank.statements.queries import BankRow, Matched
 from micro_projects.execution.funds.rules import ACCOUNTS, ACT_WORDS
 from micro_projects.kernel.money import ZERO, Money
@@ -44,6 +46,9 @@ class Told:
     what: str
     url: str
     decided: bool
+    id: int = 0
+    notes: Sequence[str] = ()
+    """Who explained it and why, and what the second person decided; empty for those who may not read them."""
 
 
 def fault(one: Fault) -> str:
@@ -96,7 +101,45 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
     back = statement_queries.payment_codes([row.line.returned_id for row in waiting if row.line.returned_id])
     out = attempt_queries.not_to_reverse(path, {key: rules.payment_code(*one) for key, one in back.items()})
     returns = {key: _returned(*one, is_out=rules.payment_code(*one) in out) for key, one in back.items()}
-    return [_told(row, matches.get(row.line.id, []), open_, returns, clear) for row in rows]
+    reviews = review_queries.find_latest_reviews([row.line.id for row in rows])
+    involved = {one[0].match.by_id for one in matches.values() if one[0].match.reason}
+    involved |= {person for one in reviews.values() for person in (one.by_id, one.decided_by) if person}
+    names = people.names(list(involved)) if clear and involved else {}
+    result = []
+    for row in rows:
+        matched, review = matches.get(row.line.id, []), reviews.get(row.line.id)
+        one = _told(row, matched, open_, returns, clear)
+        if review and review.decided_at is None:
+            one = replace(
+                one, state=_("等第二人复核"), tone="running", what=_(rules.GROUNDS[review.ground]), url=""
+            )
+        notes = _write_notes(matched, review, names) if clear else []
+        result.append(replace(one, id=row.line.id, notes=notes))
+    return result
+
+
+def _write_notes(matched: list[Matched], review: BankReview | None, names: Mapping[int, str]) -> list[str]:
+    def cite(author: int, reason: str) -> str:
+        return str(_("%(name)s写的依据：%(reason)s", name=names.get(author, ""), reason=reason))
+
+    reviewer = names.get(review.decided_by or 0, "") if review else ""
+    if matched:
+        match = matched[0].match
+        notes = [cite(match.by_id, match.reason)] if match.reason else []
+        if review and review.match_id == match.id:
+            notes.append(_("%(name)s已复核", name=reviewer))
+        return notes
+    if review and review.rejected_reason:
+        rejection = _("%(name)s复核后退回：%(reason)s", name=reviewer, reason=review.rejected_reason)
+        return [cite(review.by_id, review.reason), rejection]
+    return [cite(review.by_id, review.reason)] if review and review.decided_at is None else []
+
+
+def read_text(row: BankRow) -> str:
+    """Decrypt a line's counterparty, the end of their account number and the bank's text."""
+    said = seals.words(row.wrapped, row.line.sealed)
+    parts = (said.name, said.number and _("尾号%(tail)s", tail=seals.tail(said.number)), said.text)
+    return " · ".join(part for part in parts if part)
 
 
 def _returned(code: str, number: int, *, is_out: bool) -> tuple[str, str]:
@@ -115,13 +158,7 @@ def _told(
 ) -> Told:
     line = row.line
     state, tone, what, url = _decided(matched) if matched else _waiting(row, open_, back)
-    said = seals.words(row.wrapped, line.sealed) if clear else None
-    parts = (
-        [said.name, said.number and _("尾号%(tail)s", tail=seals.tail(said.number)), said.text]
-        if said
-        else []
-    )
-    words = " · ".join(part for part in parts if part)
+    words = read_text(row) if clear else ""
     return Told(
         row.statement, line.number, line.booked_on, line.amount, words, state, tone, what, url, bool(matched)
     )

@@ -19,6 +19,7 @@ from micro_projects.execution.bank.statements import (
     explain_actions,
     firm_queries,
     ledger_queries,
+    review_actions,
 )
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges.models import Pledge
@@ -54,6 +55,7 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     sure = rules.pairs(lines, single + whole, statement_queries.told_apart(accounts))
     _match(by, [(line.id, movement) for line, movement in sure], "", now)
     if sure:
+        review_actions.supersede_pending(by, [line.id for line, _ in sure], now)
         journal.write(by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in sure])
     return len(sure) + explain_actions.explain_remembered(by, place, now)
 
@@ -110,14 +112,18 @@ def _tell_back(movement: Movement, now: datetime) -> None:
 def settle(
     by: Actor, place: Place, account: PayingAccount, line: BankLine, choice: str, reason: str, now: datetime
 ) -> None:
-    """Finance says what a line is: a movement of the ledger by its key, or why the ledger has nothing of it."""
+    """Finance says what a line is: a movement of the ledger by its key, or why the ledger has nothing of it.
+
+    Above the limit, the latter takes effect only when a second person confirms it.
+    """
     permit(by, "bank.settle", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(not statement_queries.matches([line.id]), refusals.DECIDED_ALREADY)
     own = tied_firms(by.id, now)
     require(not (own and firm_queries.is_named(own, line, account.path)), TIED_TO_FIRM)
+    review_actions.supersede_pending(by, [line.id], now)
     if choice in rules.GROUNDS:
-        explain_actions.explain(by, line, choice, reason, now)
+        explain_actions.explain_or_propose(by, place, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
         match, out = found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
         _out_and_back(by, [match], out, line, reason, now)

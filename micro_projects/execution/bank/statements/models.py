@@ -149,9 +149,47 @@ class BankMatch(Base):
         return SENT_BACK if self.sent_back else self.ground
 
 
+class BankReview(Base):
+    """An explanation of a line that needs a second person. It takes effect, as a `BankMatch`, once confirmed."""
+
+    __tablename__ = "bank_review"
+    __table_args__ = (
+        Index(
+            "uq_bank_review_pending",
+            "line_id",
+            unique=True,
+            sqlite_where=text("decided_at IS NULL"),
+            postgresql_where=text("decided_at IS NULL"),
+        ),
+        CheckConstraint(f"ground IN ({', '.join(repr(g) for g in GROUNDS)})", name="ground"),
+        CheckConstraint("reason <> ''", name="reason"),
+        CheckConstraint("(decided_at IS NULL) = (decided_by IS NULL)", name="decided"),
+        CheckConstraint(
+            "match_id IS NULL OR (decided_by IS NOT NULL AND decided_by <> by_id)", name="second_person"
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    line_id: Mapped[int] = mapped_column(ForeignKey("bank_line.id"), index=True)
+    ground: Mapped[str]
+    """A key of `rules.GROUNDS`."""
+    reason: Mapped[str]
+    rule_id: Mapped[int | None] = mapped_column(ForeignKey("bank_rule.id"))
+    by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    """Who wrote the reason: for a remembered rule, its author."""
+    at: Mapped[datetime]
+    decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    decided_at: Mapped[datetime | None]
+    """Set when it is confirmed, rejected, or superseded by another decision on the line."""
+    match_id: Mapped[int | None] = mapped_column(ForeignKey("bank_match.id"), unique=True)
+    """Set when it is confirmed."""
+    rejected_reason: Mapped[str | None]
+    """Set when it is rejected."""
+
+
 by_thousands(BankLine.statement_id)
 
-for table in ("bank_statement", "bank_match", "bank_rule"):
+for table in ("bank_statement", "bank_match", "bank_rule", "bank_review"):
     never_deleted(table)
 append_only("bank_line")
 guard(
@@ -230,5 +268,14 @@ guard(
     sqlite_if=(
         "OLD.ended_at IS NOT NULL OR NEW.ended_at IS NULL OR NEW.place_id <> OLD.place_id "
         "OR NEW.ground <> OLD.ground OR NEW.sealed <> OLD.sealed OR NEW.reason <> OLD.reason"
+    ),
+)
+guard(
+    "bank_review_fixed",
+    "bank_review",
+    when="UPDATE",
+    sqlite_if=(
+        "OLD.decided_at IS NOT NULL OR NEW.decided_at IS NULL OR NEW.line_id <> OLD.line_id "
+        "OR NEW.ground <> OLD.ground OR NEW.reason <> OLD.reason OR NEW.by_id <> OLD.by_id"
     ),
 )

@@ -19,7 +19,7 @@ from micro_projects.execution.bank.forms import Reason, Settle, Upload
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.statements import actions as statement_actions
-from micro_projects.execution.bank.statements import back_queries, line_words, match_actions
+from micro_projects.execution.bank.statements import back_queries, line_words, match_actions, review_queries
 from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.columns import SAMPLE, STATEMENT
@@ -229,6 +229,7 @@ def settle(place: str, number: int, line: int) -> Any:
         lambda: url_for("bank.undecided", place=place),
         place=here,
         told=_told(here, [row])[0],
+        limit=review_queries.get_limit(),
     )
 
 

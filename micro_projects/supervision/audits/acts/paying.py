@@ -5,6 +5,7 @@ from __future__ import annotations
 from micro_projects.kernel.refusal import N_
 
 WORDS = {
+    "bank.confirm_explanation": N_("复核同意银行流水的说明"),
     "bank.confirm_receipt": N_("确认收到款项"),
     "bank.enter_account": N_("填写收款账户"),
     "bank.end_rule": N_("停用一条流水规则"),
@@ -14,7 +15,9 @@ WORDS = {
     "bank.not_paid": N_("登记银行没有付的款"),
     "bank.open_account": N_("登记付款账户"),
     "bank.order": N_("编制付款单"),
+    "bank.read_lines": N_("查看银行流水的户名、摘要和依据"),
     "bank.reconcile": N_("公开银行对账"),
+    "bank.reject_explanation": N_("退回银行流水的说明"),
     "bank.remember": N_("记住一条流水规则"),
     "bank.settle": N_("人工核对一笔银行流水"),
     "bank.take_file": N_("取付款单文件"),

@@ -7,6 +7,7 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
+    BigInteger,
     ColumnElement,
     Executable,
     Select,
@@ -37,6 +38,7 @@ from micro_projects.execution.bank.models import (
     PayingAccount,
     PaymentOrder,
 )
+from micro_projects.execution.bank.statements import review_queries
 from micro_projects.execution.bank.statements.back_queries import called_back
 from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
@@ -44,7 +46,9 @@ from micro_projects.execution.procurement.models import Award, Procurement, Quot
 from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
-from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, Line, Paid
+from micro_projects.kernel.money import Money as Amount
+from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, ExplainedMonth, Line, Paid
+from micro_projects.supervision.audits.flags.rules import MOST
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.web.formatting import ZONE
 
@@ -77,6 +81,40 @@ def money(paths: Sequence[str], now: datetime) -> Money:
             if kind == "line" or is_near(line.booked_on, times[0]):
                 lines.setdefault(number, line)
     return found._replace(lines=list(lines.values()))
+
+
+def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
+    """Months in which a place explained more than the limit, whether confirmed or not; newest first."""
+    limit, fen = review_queries.get_limit(), func.abs(cast(BankLine.amount, BigInteger))
+    lines = (
+        select(
+            BankStatement.place_id,
+            func.substr(cast(BankLine.booked_on, String), 1, 7).label("month"),
+            fen.label("fen"),
+            case((review_queries.is_confirmed(), 0), else_=fen).label("unconfirmed"),
+        )
+        .join_from(BankLine, BankStatement)
+        .where(BankStatement.place_id.in_(ids_within(paths)), review_queries.is_explained())
+        .subquery()
+    )
+    total = func.sum(lines.c.fen)
+    query = (
+        select(Place.code, _newest_cycle(), lines.c.month, func.count())
+        .add_columns(total, func.max(lines.c.fen), func.sum(lines.c.unconfirmed))
+        .join_from(lines, Place, Place.id == lines.c.place_id)
+        .group_by(Place.id, lines.c.month)
+        .having(total > limit.fen)
+        .order_by(lines.c.month.desc(), total.desc())
+        .limit(MOST)
+    )
+    months = []
+    for place, cycle, month, count, *sums in db.session.execute(query):
+        whole, largest, unconfirmed = (Amount(int(one)) for one in sums)
+        url = f"/c/{place}/bank/explained?month={month}"
+        months.append(
+            ExplainedMonth(f"{place} {month}", url, count, whole, largest, unconfirmed, limit, cycle or "")
+        )
+    return months
 
 
 @built_once

@@ -100,6 +100,20 @@ class Line(NamedTuple):
     """The cycle that a finding would be about."""
 
 
+class ExplainedMonth(NamedTuple):
+    """A month in which more than the limit was explained as not project money."""
+
+    month: str
+    url: str
+    lines: int
+    total: Money
+    largest: Money
+    unconfirmed: Money
+    limit: Money
+    about: str
+    """The cycle that a finding would be about."""
+
+
 class Hung(NamedTuple):
     """A notice that hung only just before the step it guards, or after it."""
 

@@ -199,6 +199,7 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
     late, hung = flag_queries.late_and_hung(notices, now)
     rows: dict[str, Sequence[Any]] = {
         "bank": money.lines,
+        "explained": money_queries.find_explained_months(paths),
         "hasty": money_rules.hasty(money.payments),
         "same_ratio": money_rules.same_ratio(money.bids),
         "in_turn": money_rules.in_turn(money.bids),

@@ -1,0 +1,95 @@
+"""A second person confirms or rejects explanations of bank lines; auditors read the lines, on record."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import datetime
+
+from sqlalchemy import update
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import actions as accounts
+from micro_projects.community.places.models import Place
+from micro_projects.execution.bank import refusals
+from micro_projects.execution.bank.statements import firm_queries, review_queries
+from micro_projects.execution.bank.statements.models import BankMatch, BankReview
+from micro_projects.execution.bank.statements.queries import BankRow
+from micro_projects.execution.bank.statements.review_queries import Pending
+from micro_projects.execution.procurement.tie_queries import tied_firms
+from micro_projects.execution.project.refusals import TIED_TO_FIRM
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import permit
+
+
+def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> None:
+    """Put these explanations into effect, all or none."""
+    pending = _load_for_review(by, place, review_ids, now)
+    accounts.require_own_hand(by, now)
+    reviews = [one.review for one in pending]
+    matches = [
+        BankMatch(
+            line_id=review.line_id,
+            ground=review.ground,
+            rule_id=review.rule_id,
+            by_id=review.by_id,
+            by_hand=review.rule_id is None,
+            reason=review.reason,
+            at=now,
+        )
+        for review in reviews
+    ]
+    db.session.add_all(matches)
+    db.session.flush()
+    for review, match in zip(reviews, matches, strict=True):
+        review.decided_by, review.decided_at, review.match_id = by.id, now, match.id
+    db.session.flush()
+    journal.write(
+        by, "bank.confirm_explanation", None, now, place=place.id, lines=[one.line_id for one in reviews]
+    )
+
+
+def reject_explanations(
+    by: Actor, place: Place, review_ids: Collection[int], reason: str, now: datetime
+) -> None:
+    """Send these lines back to finance."""
+    reviews = [one.review for one in _load_for_review(by, place, review_ids, now)]
+    require(reason.strip(), refusals.REJECTION_NEEDS_REASON)
+    for review in reviews:
+        review.decided_by, review.decided_at, review.rejected_reason = by.id, now, reason
+    db.session.flush()
+    journal.write(
+        by, "bank.reject_explanation", None, now, place=place.id, lines=[one.line_id for one in reviews]
+    )
+
+
+def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> list[Pending]:
+    permit(by, "bank.review", place.id, place.path)
+    require(review_ids, refusals.NO_LINES_TO_REVIEW)
+    pending = review_queries.list_pending(place.id, BankReview.id.in_(review_ids))
+    require(len(pending) == len(set(review_ids)), refusals.REVIEW_CLOSED)
+    require(all(one.review.by_id != by.id for one in pending), refusals.OWN_EXPLANATION)
+    if firms := tied_firms(by.id, now):
+        require(
+            not any(firm_queries.is_named(firms, one.row.line, place.path) for one in pending), TIED_TO_FIRM
+        )
+    return pending
+
+
+def supersede_pending(by: Actor, line_ids: Collection[int], now: datetime) -> None:
+    """Close the pending explanations of lines that are being decided again. The caller has checked permission."""
+    db.session.execute(
+        update(BankReview)
+        .where(BankReview.line_id.in_(line_ids), BankReview.decided_at.is_(None))
+        .values(decided_by=by.id, decided_at=now)
+    )
+
+
+def read_lines(by: Actor, place: Place, line_ids: Collection[int], now: datetime) -> list[BankRow]:
+    """Record that an auditor reads the payee, bank text and reason of these lines, and return them."""
+    permit(by, "bank.read_lines", place.id, place.path)
+    rows = review_queries.list_lines(place.id, line_ids)
+    require(rows, refusals.NO_SUCH)
+    journal.write(by, "bank.read_lines", None, now, place=place.id, lines=[row.line.id for row in rows])
+    return rows

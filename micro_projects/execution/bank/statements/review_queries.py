@@ -1,0 +1,140 @@
+"""Bank lines explained as not project money: their monthly totals, and those that wait for a second person."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import date
+from typing import Any, NamedTuple
+
+from flask import current_app
+from sqlalchemy import ColumnElement, Select, exists, func, or_, select
+
+from micro_projects.community.places.models import Place
+from micro_projects.db.expressions import in_or_below
+from micro_projects.execution.bank import rules
+from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankReview, BankStatement
+from micro_projects.execution.bank.statements.queries import BankRow
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+
+
+def get_limit() -> Money:
+    """The most that one person may explain alone, per place and month."""
+    return Money.yuan(current_app.extensions["settings"].bank_review_above)
+
+
+def is_pending() -> ColumnElement[bool]:
+    """The condition that a line's explanation waits for a second person."""
+    return exists().where(BankReview.line_id == BankLine.id, BankReview.decided_at.is_(None))
+
+
+def _has_explanation(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
+    # A payment and its return by the bank cancel out, so they are not counted.
+    return exists().where(
+        BankMatch.line_id == BankLine.id,
+        BankMatch.undone_at.is_(None),
+        BankMatch.ground != "",
+        ~BankMatch.sent_back,
+        *conditions,
+    )
+
+
+def is_explained() -> ColumnElement[bool]:
+    """The condition that a line is explained as not project money, or would be once confirmed."""
+    return or_(_has_explanation(), is_pending())
+
+
+def is_confirmed() -> ColumnElement[bool]:
+    """The condition that a second person confirmed the explanation a line has now."""
+    return _has_explanation(BankMatch.id.in_(select(BankReview.match_id)))
+
+
+def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
+    return (
+        select(BankLine, BankStatement.wrapped, BankStatement.number)
+        .join(BankStatement, BankStatement.id == BankLine.statement_id)
+        .where(BankStatement.place_id == place_id)
+    )
+
+
+def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]:
+    """The months that explaining `lines` takes above the limit, counting all accounts the place has had."""
+    new = [(line.booked_on, line.amount) for line in lines]
+    days = [day for day, _ in new]
+    earlier = (
+        _select_rows(place_id)
+        .with_only_columns(BankLine.booked_on, BankLine.amount)
+        .where(
+            BankLine.booked_on >= min(days).replace(day=1), BankLine.booked_on < rules.next_month(max(days))
+        )
+        .where(is_explained())
+    )
+    return rules.find_months_above(
+        get_limit(), [*new, *((row[0], row[1]) for row in db.session.execute(earlier))]
+    )
+
+
+def list_explained(place_id: int, month: date | None, after: int, limit: int) -> list[BankRow]:
+    """A place's explained lines, pending ones included, in the order of import."""
+    query = _select_rows(place_id).where(is_explained(), BankLine.id > after)
+    if month is not None:
+        query = query.where(BankLine.booked_on >= month, BankLine.booked_on < rules.next_month(month))
+    return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.id).limit(limit))]
+
+
+def list_lines(place_id: int, line_ids: Collection[int]) -> list[BankRow]:
+    """Those of these lines that belong to the place."""
+    query = _select_rows(place_id).where(BankLine.id.in_(line_ids)).order_by(BankLine.id)
+    return [BankRow(*row) for row in db.session.execute(query)]
+
+
+class Pending(NamedTuple):
+    """An explanation that waits for a second person, with its line."""
+
+    review: BankReview
+    row: BankRow
+
+
+def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pending]:
+    """The oldest pending explanations of a place, as many as are reviewed at once."""
+    query = (
+        _select_rows(place_id)
+        .add_columns(BankReview)
+        .join(BankReview, BankReview.line_id == BankLine.id)
+        .where(BankReview.decided_at.is_(None), *conditions)
+        .order_by(BankReview.id)
+        .limit(rules.MOST_TOGETHER)
+    )
+    return [Pending(review, BankRow(*row)) for *row, review in db.session.execute(query)]
+
+
+def find_latest_reviews(line_ids: Collection[int]) -> dict[int, BankReview]:
+    """The newest review of each line that has one."""
+    query = select(BankReview).where(BankReview.line_id.in_(line_ids)).order_by(BankReview.id)
+    return {review.line_id: review for review in db.session.scalars(query)} if line_ids else {}
+
+
+class ToReview(NamedTuple):
+    """How many explanations wait at a place, and how many of them were written by somebody else."""
+
+    place: str
+    code: str
+    size: int
+    by_others: int
+
+
+def count_pending(by: Actor) -> list[ToReview]:
+    """Pending explanations for a task list. The district office is asked only about the district's own account."""
+    theirs = in_or_below(Place.path, by.paths("finance", "officer")) | Place.path.in_(by.paths("district"))
+    query = (
+        select(Place.name, Place.code, func.count(), func.count().filter(BankReview.by_id != by.id))
+        .select_from(BankReview)
+        .join(BankLine, BankLine.id == BankReview.line_id)
+        .join(BankStatement, BankStatement.id == BankLine.statement_id)
+        .join(Place, Place.id == BankStatement.place_id)
+        .where(BankReview.decided_at.is_(None), theirs)
+        .group_by(Place.name, Place.code)
+        .order_by(Place.code)
+    )
+    return [ToReview(*row) for row in db.session.execute(query)]

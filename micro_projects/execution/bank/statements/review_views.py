@@ -1,0 +1,128 @@
+"""Pages for checking explained bank lines: the second person's review and the auditor's view."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any
+
+from flask import render_template, request, url_for
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.people import queries as people
+from micro_projects.execution.bank import rules
+from micro_projects.execution.bank.answering import mine
+from micro_projects.execution.bank.blueprint import bp
+from micro_projects.execution.bank.forms import ReviewExplanations
+from micro_projects.execution.bank.statements import line_words, review_actions, review_queries
+from micro_projects.execution.bank.statements.models import BankReview
+from micro_projects.execution.bank.statements.review_queries import Pending
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import me
+from micro_projects.web.errors import lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.formatting import day, money
+from micro_projects.web.paging import SIZE, after_id, page
+from micro_projects.web.transactions import act
+
+
+@bp.route("/c/<place>/bank/reviews", methods=["GET", "POST"])
+@allow("bank.review")
+def review_explanations(place: str) -> Any:
+    """Confirm or reject what somebody else said about bank lines."""
+    here, form = mine(place, "bank.review"), ReviewExplanations()
+
+    def decide(now: datetime) -> None:
+        if "reject" in request.form:
+            review_actions.reject_explanations(me(), here, _read_ids("reviews"), form.reason.data or "", now)
+        else:
+            review_actions.confirm_explanations(me(), here, _read_ids("reviews"), now)
+
+    def render(refused: Refused | None) -> str:
+        pending = review_queries.list_pending(here.id, BankReview.by_id != me().id)
+        names = people.names([one.review.by_id for one in pending])
+        form.reviews.choices = [
+            SelectChoice(str(one.review.id), _describe(one, names.get(one.review.by_id, "")))
+            for one in pending
+        ]
+        if request.method != "POST":
+            form.reviews.data = [str(one.review.id) for one in pending]
+        return render_template(
+            "execution/bank/statements/review.html",
+            place=here,
+            form=form,
+            limit=review_queries.get_limit(),
+            is_full=len(pending) == rules.MOST_TOGETHER,
+            extra=lines(refused),
+        )
+
+    return handle_form(form, decide, render, url_for("bank.review_explanations", place=place))
+
+
+def _read_ids(field: str) -> list[int]:
+    ids = request.form.getlist(field, type=int)[: rules.MOST_TOGETHER]
+    return [one for one in ids if 0 < one < 2**31]
+
+
+def _describe(one: Pending, author: str) -> str:
+    line = one.row.line
+    facts = {
+        "day": day(line.booked_on),
+        "sum": money(Money(abs(line.amount.fen))),
+        "words": line_words.read_text(one.row),
+    }
+    moved = (
+        _("%(day)s付出%(sum)s %(words)s", **facts)
+        if line.amount < ZERO
+        else _("%(day)s收到%(sum)s %(words)s", **facts)
+    )
+    ground = _(rules.GROUNDS[one.review.ground])
+    return str(
+        _(
+            "%(line)s。%(name)s说明为“%(ground)s”，依据：%(reason)s",
+            line=moved,
+            name=author,
+            ground=ground,
+            reason=one.review.reason,
+        )
+    )
+
+
+@bp.get("/c/<place>/bank/explained")
+@allow("bank.look")
+def explained_lines(place: str) -> Any:
+    """Lines explained as not project money; with ``month``, those of one month."""
+    here, month = mine(place, "bank.look"), request.args.get("month", type=_parse_month)
+    rows = page(review_queries.list_explained(here.id, month, after_id(), SIZE + 1), lambda row: row.line.id)
+    may_settle = may(me(), "bank.settle", here.id, here.path)
+    return render_template(
+        "execution/bank/statements/explained.html",
+        place=here,
+        month=month,
+        rows=line_words.told(here.path, rows.rows, clear=may_settle),
+        next_key=rows.next_key,
+        may_settle=may_settle,
+    )
+
+
+def _parse_month(text: str) -> date:
+    month = date.fromisoformat(f"{text}-01")
+    if month.year == date.max.year:
+        raise ValueError(text)
+    return month
+
+
+@bp.post("/c/<place>/bank/lines/details")
+@allow("bank.read_lines")
+def read_lines(place: str) -> Any:
+    """Show an auditor the payee, bank text and reason of lines, in this response only."""
+    here = mine(place, "bank.read_lines")
+    with act() as now:
+        rows = review_actions.read_lines(me(), here, _read_ids("lines"), now)
+    return render_template(
+        "execution/bank/statements/details.html",
+        place=here,
+        rows=line_words.told(here.path, rows, clear=True),
+    )

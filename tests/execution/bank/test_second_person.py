@@ -1,0 +1,161 @@
+"""One clerk cannot explain money away: above a limit it takes a second person, and the auditor sees it."""
+
+import json
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from sqlalchemy import select, text
+from sqlalchemy.exc import DBAPIError
+
+from makers.bank import Entry, csv_of
+from makers.visits import Visits
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.execution.bank.differences.queries import comparison
+from micro_projects.execution.bank.rules import find_months_above
+from micro_projects.execution.bank.statements import queries as statement_queries
+from micro_projects.execution.bank.statements import review_queries
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.supervision.audits.flags.money_queries import find_explained_months
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+HERE = "/c/FT-LH/bank"
+REVIEWS = f"{HERE}/reviews"
+TASK = "复核1笔银行流水的说明"
+FLAG = "未经复核的金额"
+REASON = "银行年度服务费"
+
+
+def import_payments(bank, *yuan):
+    entries = [Entry(bank.today(), Money.yuan(-one), "张三", "6222000000000088", "劳务费") for one in yuan]
+    bank.with_account().imported(csv_of(entries, Money.yuan(90_000)))
+    return Visits(bank.app, bank.clock)
+
+
+def explain(people, number):
+    people.sends("finance", f"{HERE}/statements/1/{number}", what="fee", reason=REASON)
+
+
+def pending(bank):
+    db.session.rollback()
+    return [one.review.id for one in review_queries.list_pending(bank.place.id)]
+
+
+def unexplained(bank):
+    db.session.rollback()
+    return [-row.line.amount.fen // 100 for row in statement_queries.undecided(bank.account.id)]
+
+
+@pytest.mark.each_database
+def test_a_large_line_needs_a_second_person_and_is_flagged(bank):
+    people = import_payments(bank, 18_000)
+    explain(people, 1)
+    assert [one.amount for one in comparison(bank.cycle).not_in_ledger] == [Money.yuan(-18_000)]
+    assert "等第二人复核" in people.sees("finance", f"{HERE}/lines")
+    assert "等您核对" not in people.sees("finance", "/desk")
+    assert FLAG in people.sees("auditor", "/audit")
+    (review,) = pending(bank)
+    assert "不能由您复核" in people.sends("finance", REVIEWS, 403, reviews=review)
+    for login in ("worker1", "auditor"):
+        people.sends(login, REVIEWS, 403, reviews=review)
+
+    assert TASK in people.sees("officer", "/desk")
+    assert TASK not in people.sees("district", "/desk")
+    page = people.opens("officer", REVIEWS)
+    assert all(words in page.text for words in ("¥18,000.00", "张三", "劳务费", REASON))
+    people.presses("officer", page, "/reviews")
+    assert unexplained(bank) == []
+    assert TASK not in people.sees("officer", "/desk")
+    people.sends("officer2", REVIEWS, 409, reviews=review)
+    (month,) = find_explained_months([bank.place.path])
+    assert (month.total, month.unconfirmed) == (Money.yuan(18_000), ZERO)
+
+
+def test_an_auditor_reads_payee_text_and_reason_on_record(bank):
+    people = import_payments(bank, 18_000)
+    explain(people, 1)
+    bank.confirm_explanations()
+    (month,) = find_explained_months([bank.place.path])
+    page = people.opens("auditor", month.url)
+    assert "张三" not in page.text
+    details = people.presses("auditor", page, "/details").text
+    assert all(words in details for words in ("张三", "劳务费", REASON, "已复核"))
+    db.session.rollback()
+    entry = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "bank.read_lines")).first()
+    (line,) = json.loads(entry.facts)["lines"]
+    assert (entry.person_id, entry.place_id) == (bank.as_("auditor").id, bank.place.id)
+    people.sends("auditor", "/c/FT-XM/bank/lines/details", 404, lines=line)
+    people.sends("worker1", f"{HERE}/lines/details", 403, lines=line)
+
+
+def test_small_lines_count_together_within_a_month(bank):
+    people = import_payments(bank, 300, 200, 1)
+    explain(people, 1)
+    explain(people, 2)
+    assert (unexplained(bank), find_explained_months([bank.place.path])) == ([1], [])
+    explain(people, 3)
+    assert unexplained(bank) == [1]
+    (month,) = find_explained_months([bank.place.path])
+    assert (month.lines, month.total, month.largest) == (3, Money.yuan(501), Money.yuan(300))
+
+
+def test_months_are_counted_apart_and_receipts_offset_nothing():
+    lines = [
+        (date(2026, 1, 31), Money(-400)),
+        (date(2026, 2, 1), Money(-400)),
+        (date(2026, 2, 28), Money(400)),
+    ]
+    assert find_months_above(Money(500), lines) == {date(2026, 2, 1)}
+
+
+def test_the_limit_is_a_setting_and_the_flag_covers_what_was_explained_before(bank, monkeypatch):
+    people, settings = import_payments(bank, 18_000), bank.app.extensions["settings"]
+    monkeypatch.setitem(bank.app.extensions, "settings", replace(settings, bank_review_above=20_000))
+    explain(people, 1)
+    assert unexplained(bank) == []
+    monkeypatch.setitem(bank.app.extensions, "settings", settings)
+    assert [one.unconfirmed for one in find_explained_months([bank.place.path])] == [Money.yuan(18_000)]
+
+
+def test_a_rejected_line_goes_back_to_finance_and_no_rule_takes_it_again(bank):
+    people = import_payments(bank, 18_000)
+    rule = {"lines": "1-1", "ground": "fee", "reason": REASON, "remember": "y", "words": "劳务费"}
+    people.sends("finance", f"{HERE}/lines/explain", **rule)
+    assert "要写理由" in people.sends("officer", REVIEWS, 422, reviews=pending(bank), reject=1)
+    people.sends("officer", REVIEWS, reviews=pending(bank), reject=1, reason="收款人不是银行")
+    people.sends("finance", f"{HERE}/match")
+    assert (pending(bank), unexplained(bank)) == ([], [18_000])
+    assert "收款人不是银行" in people.sees("finance", f"{HERE}/lines")
+    assert "等您核对" in people.sees("finance", "/desk")
+
+
+def test_an_explanation_changed_after_it_was_shown_is_not_confirmed(bank):
+    people = import_payments(bank, 18_000)
+    explain(people, 1)
+    shown = pending(bank)
+    people.sends("finance", f"{HERE}/statements/1/1", what="other_money", reason="另一个理由")
+    people.sends("officer", REVIEWS, 409, reviews=shown)
+    assert (len(pending(bank)), unexplained(bank)) == (1, [18_000])
+
+
+def test_a_pending_explanation_ends_when_the_line_turns_out_to_be_a_payment(bank):
+    bank.to_execution().with_account()
+    bank.imported(
+        csv_of([Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")], Money.yuan(90_000))
+    )
+    people = Visits(bank.app, bank.clock)
+    explain(people, 1)
+    bank.paid("advance", 4_000)
+    people.sends("finance", f"{HERE}/match")
+    assert (pending(bank), unexplained(bank)) == ([], [])
+
+
+def test_the_database_refuses_a_confirmation_by_the_author(bank):
+    people = import_payments(bank, 15, 18_000)
+    explain(people, 1)
+    explain(people, 2)
+    own = "UPDATE bank_review SET decided_by = by_id, decided_at = at, match_id = (SELECT id FROM bank_match)"
+    with pytest.raises(DBAPIError, match="second_person"):
+        db.session.execute(text(own))
+    db.session.rollback()
