@@ -10,7 +10,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
-WAITING = N_("%(place)s：%(number)s 位居民等您核对身份（新来的、改姓名或住址的）")
+WAITING = N_("%(place)s：%(number)s 位居民等您核对身份（开通账号、重设密码、改姓名或住址）")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:

@@ -7,7 +7,7 @@ from datetime import timedelta
 from micro_projects.kernel.refusal import N_, Refusal
 
 KINDS = {
-    "register": N_("新来的居民：列入名册，开通账号"),
+    "register": N_("开通账号或重设密码"),
     "name": N_("更正姓名"),
     "household": N_("更改住址"),
 }

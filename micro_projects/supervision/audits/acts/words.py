@@ -164,7 +164,7 @@ WORDS = talking_acts.WORDS | {
     "people.import_roll": N_("导入名册"),
     "people.join": N_("合并重复登记的人员"),
     "people.mend_resident": N_("更正居民资料"),
-    "people.open_by_identity": N_("凭名册资料自己开通账号"),
+    "people.open_by_identity": N_("凭统一身份认证开通账号"),
     "people.open_resident_account": N_("为居民开设账号"),
     "people.print_slip": N_("打印激活单"),
     "people.send_code": N_("发送激活码"),
