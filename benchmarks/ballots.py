@@ -159,6 +159,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
                 sys.executable,
                 *command,
                 "--log-level=warning",
+                f"--pythonpath={Path(__file__).resolve().parent}",
                 "ballots:bare()",
             ],
             env=os.environ | {"BARE_URL": url},
@@ -168,7 +169,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
     try:
         address = f"http://127.0.0.1:{port}"
         until = time.monotonic() + 2 * PATIENCE
-        while time.monotonic() < until:
+        while time.monotonic() < until and process.poll() is None:
             try:
                 httpx.get(f"{address}/healthz", verify=False)  # http: no certificates are loaded
                 break
