@@ -10,13 +10,12 @@ from io import BytesIO
 from pathlib import Path
 from typing import Any
 
-from babel.messages.mofile import write_mo
-from babel.messages.pofile import read_po
 from babel.support import NullTranslations, Translations
 from flask import Response, current_app, g, has_request_context, request
 from flask_babel import Babel, Domain
 
 from micro_projects.kernel.thread_safety import made_once
+from micro_projects.web.i18n.compiler import load_compiled
 from micro_projects.web.i18n.lang_attributes import marked
 
 LOCALES = {"zh": "zh_Hans_CN", "en": "en"}
@@ -76,18 +75,7 @@ class _English(Translations):
 def _read(files: str) -> Translations:
     catalogue = _English()
     for path in sorted((_FOLDER / "en").glob(files)):
-        compiled = BytesIO()
-        with path.open("rb") as po:
-            messages = read_po(po, locale="en")
-        for one in messages:  # Chinese fonts draw ’ as wide as a character
-            one.string = (
-                one.string.replace("’", "'")
-                if isinstance(one.string, str)
-                else tuple(form.replace("’", "'") for form in one.string or ())
-            )
-        write_mo(compiled, messages)
-        compiled.seek(0)
-        catalogue.merge(Translations(compiled))
+        catalogue.merge(Translations(BytesIO(load_compiled(path))))
     return catalogue
 
 

@@ -1,0 +1,30 @@
+"""Compile a translation file. The wheel's build hook runs this file alone, so it imports nothing of ours."""
+
+from __future__ import annotations
+
+from io import BytesIO
+from pathlib import Path
+
+from babel.messages.mofile import write_mo
+from babel.messages.pofile import read_po
+
+
+def compile_po(path: Path) -> bytes:
+    """Return the ``.mo`` form of an English ``.po`` file."""
+    with path.open("rb") as po:
+        messages = read_po(po, locale="en")
+    for one in messages:  # Chinese fonts draw ’ as wide as a character
+        one.string = (
+            one.string.replace("’", "'")
+            if isinstance(one.string, str)
+            else tuple(form.replace("’", "'") for form in one.string or ())
+        )
+    compiled = BytesIO()
+    write_mo(compiled, messages)
+    return compiled.getvalue()
+
+
+def load_compiled(path: Path) -> bytes:
+    """Return the ``.mo`` that the wheel ships beside a ``.po`` file; a checkout has none, so compile it."""
+    shipped = path.with_suffix(".mo")
+    return shipped.read_bytes() if shipped.is_file() else compile_po(path)
