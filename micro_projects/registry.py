@@ -69,8 +69,8 @@ def blueprints() -> Iterator[Blueprint]:
 
 
 def load_models() -> None:
-    """Import every table, so that the metadata is whole: each ``models.py``, however deep."""
-    _import_all("models.py")
+    """Import every table, so that the metadata is whole: each ``*models.py``, however deep."""
+    _import_all("*models.py")
 
 
 def _import_all(pattern: str) -> None:

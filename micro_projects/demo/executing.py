@@ -11,10 +11,10 @@ from micro_projects.community.people.models import Account
 from micro_projects.demo import meeting, proposing
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.stage import Stage
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import Contractor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE

@@ -11,23 +11,18 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.disclosure import checks as disclosure_checks
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import checks as ending_checks
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project.closing import SETTLED
-from micro_projects.execution.project.models import (
-    Acceptance,
-    Contract,
-    Milestone,
-    MilestoneCheck,
-    PaymentRequest,
-    Project,
-    Reversal,
-    Settlement,
-    Wait,
-)
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import HOLDERS, WAITS
+from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import Money

@@ -13,22 +13,18 @@ from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.db.expressions import fixed
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.ending.retention_queries import ASKED_WITHIN
+from micro_projects.execution.firms.models import Suspension
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
-from micro_projects.execution.project.models import (
-    Award,
-    Contract,
-    Mending,
-    Pause,
-    Project,
-    Suspension,
-    Variation,
-    Wait,
-)
+from micro_projects.execution.procurement.models import Award
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import BEING_ACCEPTED, REPORTED
 from micro_projects.execution.project.waiting import OF_RUNNING
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 
 

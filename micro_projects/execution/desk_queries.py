@@ -28,33 +28,22 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.db.expressions import in_or_below, starts_with
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.firms.models import SpeakerChange
+from micro_projects.execution.acceptance.models import Acceptance, Impression
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.firms.models import Contractor, SpeakerChange
 from micro_projects.execution.firms.queries import select_suspended
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.strikes.queries import is_asked
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.payments.queries import select_tied_to_payee
+from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
 from micro_projects.execution.procurement.tie_queries import found_tied, mendings_barred
 from micro_projects.execution.project.asked_queries import has_interest
-from micro_projects.execution.project.models import (
-    Acceptance,
-    BidderTie,
-    Contract,
-    Contractor,
-    Impression,
-    Mending,
-    Milestone,
-    PaymentRequest,
-    Procurement,
-    Project,
-    Quotation,
-    Reversal,
-    SettlementDraft,
-    Termination,
-    Variation,
-    Wait,
-)
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.waiting import APART, OF_PAYMENTS, PAYING
+from micro_projects.execution.settlement.models import Mending, SettlementDraft, Termination
 from micro_projects.execution.settlement.queries import HAD_A_HAND
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -36,8 +36,9 @@ from micro_projects.execution.project import (
 )
 from micro_projects.execution.project.disclosing import as_corrected
 from micro_projects.execution.project.machine import STATES
-from micro_projects.execution.project.models import Project, Termination
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import actions as settlement_actions
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.hooks import calls

@@ -13,9 +13,11 @@ from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import queries as procurement_queries
+from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import overdue_actions, queries
-from micro_projects.execution.project.models import Award, Mending, Project, Wait
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.rules import REPORTED
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.actor import CLOCK_ACTOR

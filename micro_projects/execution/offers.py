@@ -12,13 +12,14 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.acceptance.rules import HEARD
+from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.contracts.variation_actions import VARIABLE
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import PaymentRequest, Variation
 from micro_projects.execution.project.page_queries import MilestoneLine, Whole
 from micro_projects.execution.project.rules import RUNNING
 from micro_projects.kernel.actor import Actor

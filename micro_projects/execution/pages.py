@@ -17,11 +17,12 @@ from micro_projects.disclosure.objections import holds as objection_holds
 from micro_projects.execution.milestones import plan as milestone_plan
 from micro_projects.execution.offers import Seen, offers
 from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
-from micro_projects.execution.project.models import PaymentRequest, Wait
+from micro_projects.execution.project.models import Wait
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules

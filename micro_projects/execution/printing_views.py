@@ -9,8 +9,8 @@ from flask_babel import gettext as _
 
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.project import page_queries, queries
-from micro_projects.execution.project.models import Contract
 from micro_projects.execution.project.page_queries import Whole
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.kernel.clock import midnight

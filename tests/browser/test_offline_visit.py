@@ -17,8 +17,8 @@ from makers.pictures import picture
 from micro_projects.community.files.models import File
 from micro_projects.demo.founding import again
 from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.milestones.models import MilestoneCheck
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import MilestoneCheck
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions

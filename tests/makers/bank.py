@@ -21,8 +21,9 @@ from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.execution.bank.statements import review_actions, review_queries
 from micro_projects.execution.payments import actions as payments
 from micro_projects.execution.payments import reversal_actions as reversals
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused

@@ -37,15 +37,16 @@ from micro_projects.execution.funds.top_ups import actions as top_up_actions
 from micro_projects.execution.invoices import actions as invoice_actions
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
 from micro_projects.execution.project import actions, parties, queries, refusals
-from micro_projects.execution.project.models import Milestone, PaymentRequest
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
 from micro_projects.extensions import db

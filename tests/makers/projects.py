@@ -32,8 +32,9 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
+from micro_projects.execution.procurement.models import BidderTie
 from micro_projects.execution.project import actions, queries
-from micro_projects.execution.project.models import BidderTie, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
 from micro_projects.extensions import db

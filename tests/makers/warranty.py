@@ -7,8 +7,8 @@ import re
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.visits import Visits
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import Contractor
 from support.kept import kept
 
 

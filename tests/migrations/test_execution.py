@@ -125,8 +125,9 @@ def test_old_projects_are_read_by_todays_rooms(inside: Any) -> None:
 def work_and_money() -> None:
     from micro_projects.execution.funds.statement import closing_queries
     from micro_projects.execution.milestones import queries as evidence_queries
+    from micro_projects.execution.milestones.models import Milestone
+    from micro_projects.execution.payments.models import PaymentRequest
     from micro_projects.execution.project import queries
-    from micro_projects.execution.project.models import Milestone, PaymentRequest
 
     [shown] = evidence_queries.shown(1)
     assert [one.file.id for one in shown.files] == [1]
@@ -145,7 +146,7 @@ def quotations() -> None:
     from micro_projects.execution.procurement import keys as procurement_keys
     from micro_projects.execution.procurement import queries as procurement_queries
     from micro_projects.execution.procurement import sealing as procurement_sealing
-    from micro_projects.execution.project.models import Procurement, Quotation
+    from micro_projects.execution.procurement.models import Procurement, Quotation
 
     opened = db.session.get_one(Quotation, 1)
     assert (opened.amount and opened.amount.fen, opened.days) == (500, None)

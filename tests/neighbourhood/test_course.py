@@ -11,8 +11,8 @@ from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
 from micro_projects.execution.ending import retention_actions
+from micro_projects.execution.firms.models import Suspension
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import Suspension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.hooks import calls

@@ -9,9 +9,9 @@ from makers.projects import credit
 from micro_projects.community.people.models import Account
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.web.formatting import ZONE

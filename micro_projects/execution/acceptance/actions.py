@@ -12,11 +12,12 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.acceptance import check_actions as checking
 from micro_projects.execution.acceptance import rules as acceptance_rules
+from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, on, post, take
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Acceptance, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_COSIGN, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

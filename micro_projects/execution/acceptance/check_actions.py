@@ -13,12 +13,13 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance import rules as acceptance_rules
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
 from micro_projects.execution.acceptance.rules import ITEM, Look
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Acceptance, CheckItem, CheckTurn, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_RECTIFY, TO_REINSPECT, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

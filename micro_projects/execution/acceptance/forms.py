@@ -14,7 +14,7 @@ from wtforms.validators import NumberRange, Optional
 
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
-from micro_projects.execution.project.models import CheckItem
+from micro_projects.execution.acceptance.models import CheckItem
 from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
 
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}

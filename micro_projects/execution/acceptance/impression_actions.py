@@ -11,9 +11,10 @@ from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import actions as conduct_actions
 from micro_projects.deliberation.discussion.speaking import fit, other, speaker_of
 from micro_projects.execution.acceptance import queries, rules
+from micro_projects.execution.acceptance.models import Impression, ImpressionAnswer
 from micro_projects.execution.project import waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.models import Impression, ImpressionAnswer, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import IMPRESSION_ANSWERED, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -15,14 +15,14 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.queries import Standing
 from micro_projects.deliberation.conduct.rules import Said
-from micro_projects.execution.acceptance.rules import OPEN
-from micro_projects.execution.project.models import (
+from micro_projects.execution.acceptance.models import (
     Acceptance,
     CheckItem,
     CheckTurn,
     Impression,
     ImpressionAnswer,
 )
+from micro_projects.execution.acceptance.rules import OPEN
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found

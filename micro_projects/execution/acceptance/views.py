@@ -25,11 +25,12 @@ from micro_projects.execution.acceptance.forms import (
     ticked,
     ticks,
 )
+from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import page_queries, parties, queries, refusals
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
-from micro_projects.execution.project.models import Acceptance, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.kernel.refusal import Refused, found
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.moving import is_worker

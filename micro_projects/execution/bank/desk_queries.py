@@ -27,11 +27,14 @@ from micro_projects.execution.bank.models import (
 from micro_projects.execution.bank.queries import PAID_OUT, in_places, left_to_order, refunds_to_order
 from micro_projects.execution.bank.statements.queries import unmatched
 from micro_projects.execution.bank.statements.review_queries import is_pending
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges.models import Pledge
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.tie_queries import found_tied
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Wait
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST

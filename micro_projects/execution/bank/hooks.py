@@ -11,7 +11,8 @@ from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.orders import payment_queries as order_payments
 from micro_projects.execution.bank.rules import payment_code
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import may
 

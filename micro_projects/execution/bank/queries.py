@@ -27,11 +27,13 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.rules import payment_code, refund_code
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.standing_queries import stands
-from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

@@ -10,7 +10,8 @@ from micro_projects.execution.budget import queries
 from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
 from micro_projects.execution.funds.models import TopUp
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import permit

@@ -14,7 +14,8 @@ from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
 from micro_projects.execution.funds.models import LedgerAccount, TopUp
 from micro_projects.execution.funds.top_ups.queries import STANDS
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 

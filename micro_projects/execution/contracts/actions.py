@@ -9,15 +9,19 @@ from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.template import Part, Terms
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import award_queries, parties, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
-from micro_projects.execution.project.models import Award, Contract, Contractor, Milestone, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.waiting import end_of
 from micro_projects.extensions import db

@@ -1,13 +1,14 @@
-"""Contracts, milestones, evidence, inspections and verifications (X4, X5)."""
+"""Contracts and their variations."""
 
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
-from micro_projects.execution.project.machine import MILESTONE
+from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.disclosure.redactions import telling
+from micro_projects.execution.project.machine import VARIATION
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -54,83 +55,55 @@ class Contract(Base):
     ended_reason: Mapped[str | None]
 
 
-class Milestone(HasState, Base):
-    """A part of a contract (节点): its weight, date, evidence asked for, and what is paid for it."""
+class Variation(HasState, Base):
+    """A change of price, scope or time (变更)."""
 
-    __tablename__ = "milestone"
+    __tablename__ = "variation"
     __table_args__ = (
-        UniqueConstraint("contract_id", "number"),
-        CheckConstraint("weight BETWEEN 1 AND 100", name="weight"),
-        CheckConstraint("amount >= 0", name="amount"),
-        # Invariant 9: nobody checks their own work, and two people check
-        CheckConstraint("inspected_by IS NULL OR inspected_by <> delivered_by", name="inspector"),
-        CheckConstraint(
-            "verified_by IS NULL OR (verified_by <> delivered_by AND verified_by <> inspected_by)",
-            name="verifier",
+        UniqueConstraint("project_id", "number"),
+        CheckConstraint("(contract_id IS NULL) = (milestone_id IS NULL)", name="contract"),
+        CheckConstraint("contract_id IS NOT NULL OR (council AND amount >= 0 AND days = 0)", name="before"),
+        Index(
+            "uq_variation_open",
+            "project_id",
+            unique=True,
+            sqlite_where=text("state IN ('proposed','moved','noticed')"),
+            postgresql_where=text("state IN ('proposed','moved','noticed')"),
         ),
-        CheckConstraint(
-            "state <> 'verified' OR (verified_by IS NOT NULL AND inspected_by IS NOT NULL "
-            "AND delivered_by IS NOT NULL)",
-            name="three_people",
-        ),
-        CheckConstraint("state <> 'inspected' OR inspected_by IS NOT NULL", name="inspected"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
-    contract_id: Mapped[int] = mapped_column(ForeignKey("contract.id"))
+    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
+    contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
+    """None: before there is a contract, since nobody can do it for the money (X3)."""
+    milestone_id: Mapped[int | None] = mapped_column(ForeignKey("milestone.id"))
+    """Where the money belongs."""
     number: Mapped[int]
-    title: Mapped[str]
-    evidence: Mapped[str]
-    """What has to be shown."""
-    weight: Mapped[int]
-    """Percent of the whole."""
     amount: Mapped[Money]
-    due_on: Mapped[date]
-    """When it is due now."""
-    planned_on: Mapped[date | None] = mapped_column(default=None)
-    """When it was due as signed, once a variation or a suspension has moved it."""
-    delivered_at: Mapped[datetime | None]
-    delivered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    inspected_at: Mapped[datetime | None]
-    inspected_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    verified_at: Mapped[datetime | None]
-    verified_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    """More (or, below zero, less) than contracted."""
+    days: Mapped[int]
+    scope: Mapped[bool]
+    """Whether what is built changes."""
+    council: Mapped[bool]
+    """Whether the council has to resolve it."""
+    reason: Mapped[str] = mapped_column()
+    proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    proposed_at: Mapped[datetime] = mapped_column()
+    decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    decided_reason: Mapped[str | None]
+    """The officer's words; of one that lapsed, a key of `machine.LAPSES`."""
+    effective_at: Mapped[datetime | None]
+    reason_told: Mapped[str] = column_property(
+        telling.told(reason, "project", project_id, "project.variation_proposed", "text", at=proposed_at)
+    )
+
+    @property
+    def waits_for_council(self) -> bool:
+        """The council first: its motion names only the project, so no other variation may take this place meanwhile."""
+        return self.council and self.state == "proposed"
 
 
-class Evidence(Base):
-    """What a contractor shows for a milestone (佐证); its photos and documents are `EvidenceFile` rows."""
-
-    __tablename__ = "evidence"
-
-    id: Mapped[int] = mapped_column(primary_key=True)
-    milestone_id: Mapped[int] = mapped_column(ForeignKey("milestone.id"), index=True)
-    by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
-    text: Mapped[str]
-
-
-class MilestoneCheck(Base):
-    """One inspection or verification, passed or not, for ever."""
-
-    __tablename__ = "milestone_check"
-    __table_args__ = (CheckConstraint("kind IN ('inspection','verification')", name="kind"),)
-
-    id: Mapped[int] = mapped_column(primary_key=True)
-    milestone_id: Mapped[int] = mapped_column(ForeignKey("milestone.id"), index=True)
-    kind: Mapped[str]
-    passed: Mapped[bool]
-    text: Mapped[str]
-    by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    at: Mapped[datetime]
-    file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
-
-
-only_steps("milestone", MILESTONE)
-for table in ("contract", "milestone"):
-    never_deleted(table)
-for table in ("evidence", "milestone_check"):
-    append_only(table)
+never_deleted("contract")
 guard(
     "contract_fixed",
     "contract",
@@ -140,16 +113,6 @@ guard(
         "OR NEW.retention <> OLD.retention OR NEW.penalty <> OLD.penalty OR NEW.penalty_most <> OLD.penalty_most "
         "OR NEW.contractor_id <> OLD.contractor_id "
         "OR COALESCE(NEW.planned_on, NEW.ends_on) <> COALESCE(OLD.planned_on, OLD.ends_on)"
-    ),
-)
-guard(
-    "milestone_fixed",
-    "milestone",
-    when="UPDATE",
-    sqlite_if=(
-        "OLD.state = 'verified' OR NEW.weight <> OLD.weight OR NEW.amount <> OLD.amount "
-        "OR NEW.contract_id <> OLD.contract_id OR NEW.project_id <> OLD.project_id "
-        "OR COALESCE(NEW.planned_on, NEW.due_on) <> COALESCE(OLD.planned_on, OLD.due_on)"
     ),
 )
 # X4: a contract costs no more than was awarded.
@@ -162,13 +125,22 @@ guard(
         "AND a.contractor_id = NEW.contractor_id AND a.cancelled_at IS NULL AND a.amount >= NEW.amount)"
     ),
 )
-# X4: the payment plan stays within the contract.
+only_steps("variation", VARIATION)
+never_deleted("variation")
 guard(
-    "milestone_plan",
-    "milestone",
-    when="INSERT",
+    "variation_fixed",
+    "variation",
+    when="UPDATE",
     sqlite_if=(
-        "EXISTS (SELECT 1 FROM contract c WHERE c.id = NEW.contract_id AND c.advance + NEW.amount + "
-        "(SELECT COALESCE(SUM(m.amount), 0) FROM milestone m WHERE m.contract_id = c.id) > c.amount)"
+        "NEW.amount <> OLD.amount OR NEW.council <> OLD.council OR NEW.project_id <> OLD.project_id "
+        "OR NEW.milestone_id <> OLD.milestone_id"
     ),
+)
+# X6: what passes the threshold never takes effect without the council and E6.
+guard(
+    "variation_council",
+    "variation",
+    when="UPDATE",
+    columns="state",
+    sqlite_if="NEW.state = 'effective' AND OLD.state = 'proposed' AND NEW.council",
 )

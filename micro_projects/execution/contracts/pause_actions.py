@@ -5,10 +5,11 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from micro_projects.community.journal.actions import move
+from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.project import parties, queries, refusals, waiting
 from micro_projects.execution.project.disclosing import disclose, on
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Pause, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require

@@ -10,7 +10,8 @@ from flask_babel import gettext as _
 from micro_projects.cycles.pack import KINDS, Pack
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.execution.contracts.template import Part, Terms
-from micro_projects.execution.project.models import Contractor, Project
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.formatting import day
 from micro_projects.web.pdf import documents

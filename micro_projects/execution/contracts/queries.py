@@ -8,7 +8,10 @@ from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.execution.project.models import Award, Contractor, Project, Quotation, Variation
+from micro_projects.execution.contracts.models import Variation
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.procurement.models import Award, Quotation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal import queries as proposals

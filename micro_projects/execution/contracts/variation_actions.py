@@ -10,15 +10,17 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.machine import LAPSES, VARIATION
-from micro_projects.execution.project.models import Milestone, Project, Variation
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
 from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db

@@ -8,8 +8,10 @@ from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.project.models import Acceptance, CheckItem, CheckTurn, Contract, Settlement
+from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.money import ZERO, Money

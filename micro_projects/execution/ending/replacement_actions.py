@@ -18,7 +18,7 @@ from micro_projects.execution.project import award_queries, parties, queries, re
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, take
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
-from micro_projects.execution.project.models import Project, Termination
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     CONTRACT_ENDED,
     FIRM_KEPT,
@@ -29,6 +29,7 @@ from micro_projects.execution.project.notifications import (
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.actions import all_asked, let_ask, unpaid
 from micro_projects.execution.settlement.claims import kept_under_contract, owed
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require

@@ -8,6 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.execution.ending import retention_queries
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import tie_queries
@@ -16,7 +17,7 @@ from micro_projects.execution.procurement.opening_actions import tie_facts
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.models import Contractor, Mending, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     MAY_ASK_RETENTION,
     MENDED_BY_OTHERS,
@@ -24,6 +25,7 @@ from micro_projects.execution.project.notifications import (
     TO_MEND,
     url,
 )
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money

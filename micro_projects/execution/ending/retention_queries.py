@@ -12,9 +12,13 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.places import queries as places
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.project.models import Contract, Contractor, Mending, PaymentRequest, Project
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import BEING_ACCEPTED
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money

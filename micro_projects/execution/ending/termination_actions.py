@@ -11,6 +11,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.execution.contracts import pause_actions, variation_actions
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
@@ -28,7 +29,7 @@ from micro_projects.execution.project import (
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
-from micro_projects.execution.project.models import Contract, Project, Termination
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     GOES_ON,
     GOES_ON_BY_OFFICE,
@@ -41,6 +42,7 @@ from micro_projects.execution.project.notifications import (
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.actions import let_ask_all, require_paid
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money

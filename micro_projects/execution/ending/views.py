@@ -16,6 +16,7 @@ from micro_projects.execution.ending import (
     retention_queries,
     termination_actions,
 )
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import asked_queries, page_queries, parties, queries
@@ -23,11 +24,12 @@ from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, as_shown
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Contractor, Project, Termination
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import forms as settlement_forms
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.execution.settlement.page import account_of, standing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO

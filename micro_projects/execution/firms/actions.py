@@ -10,9 +10,9 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import alike
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import rules as firm_rules
+from micro_projects.execution.firms.models import Contractor, FirmMark
 from micro_projects.execution.firms.rules import Said
 from micro_projects.execution.project import award_queries, refusals
-from micro_projects.execution.project.models import Contractor, FirmMark
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require

@@ -12,16 +12,10 @@ from micro_projects.community.people.models import PersonKey
 from micro_projects.db.expressions import fixed
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.execution.firms.models import SpeakerChange
-from micro_projects.execution.project.models import (
-    Award,
-    Contractor,
-    Mending,
-    Procurement,
-    Project,
-    Quotation,
-    Suspension,
-)
+from micro_projects.execution.firms.models import Contractor, SpeakerChange, Suspension
+from micro_projects.execution.procurement.models import Award, Procurement, Quotation
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 

@@ -8,18 +8,14 @@ from typing import Any
 from sqlalchemy import Executable, Select, func, literal, or_, select
 
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.firms.rules import Record
 from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.project.models import (
-    Acceptance,
-    Contract,
-    Contractor,
-    Evaluation,
-    Milestone,
-    MilestoneCheck,
-    Project,
-    Wait,
-)
+from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.waiting import WORK
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls

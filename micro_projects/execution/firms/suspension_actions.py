@@ -9,12 +9,13 @@ from micro_projects.community.journal.actions import move
 from micro_projects.disclosure.facts.own_parts import said
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor, Suspension
 from micro_projects.execution.firms.rules import GROUNDS
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import as_corrected, disclose, post
 from micro_projects.execution.project.machine import SUSPENSION
-from micro_projects.execution.project.models import Contractor, Project, Suspension
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight

@@ -5,10 +5,12 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.invoices import queries, rules
 from micro_projects.execution.invoices.models import Invoice, InvoiceCorrection
 from micro_projects.execution.invoices.rules import Details
-from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import REASON_NEEDED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -15,17 +15,15 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.models import PayingAccount
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.invoices.models import Invoice
 from micro_projects.execution.invoices.reading import read
 from micro_projects.execution.invoices.rules import PayingBody
-from micro_projects.execution.project.models import (
-    Award,
-    Contract,
-    Contractor,
-    Mending,
-    PaymentRequest,
-    Project,
-)
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.procurement.models import Award
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 

@@ -9,10 +9,12 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
+from micro_projects.execution.milestones.models import Evidence, Milestone, MilestoneCheck
 from micro_projects.execution.milestones.report import Month, report
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
@@ -20,7 +22,7 @@ from micro_projects.execution.project import award_queries, parties, queries, re
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MILESTONE
-from micro_projects.execution.project.models import Contract, Evidence, Milestone, MilestoneCheck, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
 from micro_projects.execution.project.waiting import end_of
 from micro_projects.extensions import db

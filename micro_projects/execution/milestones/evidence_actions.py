@@ -10,8 +10,9 @@ from micro_projects.community.files.models import File
 from micro_projects.community.files.preparing import Prepared
 from micro_projects.community.journal import actions as journal
 from micro_projects.execution.milestones import queries as evidence_queries
+from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
 from micro_projects.execution.project import parties, refusals
-from micro_projects.execution.project.models import Evidence, EvidenceFile, Milestone, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import found, require

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
-from micro_projects.execution.project.models import Contract, Milestone
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.web.formatting import ZONE
 
 

@@ -13,7 +13,8 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import another, built_once
-from micro_projects.execution.project.models import Evidence, EvidenceFile, Milestone, MilestoneCheck, Project
+from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 
 

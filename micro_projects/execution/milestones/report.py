@@ -9,9 +9,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.contracts.pause_models import Pause
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.project import rules
 from micro_projects.execution.project.disclosing import on
-from micro_projects.execution.project.models import Contract, Milestone, Pause, Project, Wait
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, say

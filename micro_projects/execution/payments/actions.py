@@ -12,26 +12,23 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person
 from micro_projects.execution.budget import actions as budget
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.invoices import actions as invoices
 from micro_projects.execution.invoices.rules import Details
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.invoicing import invoice_of
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.machine import KEPT, PAYMENT
-from micro_projects.execution.project.models import (
-    Contract,
-    Contractor,
-    Mending,
-    Milestone,
-    PaymentRequest,
-    Project,
-)
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     PAYMENT_RELEASED,
     PAYMENT_RELEASED_NET,
@@ -40,6 +37,7 @@ from micro_projects.execution.project.notifications import (
 )
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money

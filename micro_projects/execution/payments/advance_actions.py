@@ -6,12 +6,14 @@ from datetime import datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.procurement.tie_queries import is_tied, require_untied
 from micro_projects.execution.project import award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.models import AdvanceOwed, Contract, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_PAY_BACK_REPLACED, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

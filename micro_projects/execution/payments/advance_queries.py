@@ -5,7 +5,9 @@ from __future__ import annotations
 from sqlalchemy import BigInteger, ColumnElement, func, select, type_coerce
 
 from micro_projects.db.query_cache import another
-from micro_projects.execution.project.models import Contract, Milestone, PaymentRequest
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.payments.models import PaymentRequest
 
 
 def unearned_fen() -> ColumnElement[int]:

@@ -8,25 +8,22 @@ from typing import NoReturn
 
 from flask_babel import gettext as _
 
+from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.invoices import queries as invoices
 from micro_projects.execution.invoices.rules import check_buyer
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import Condition
 from micro_projects.execution.project import parties, queries, rules
-from micro_projects.execution.project.models import (
-    Contract,
-    Mending,
-    Milestone,
-    PaymentRequest,
-    Project,
-    Variation,
-)
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money

@@ -6,10 +6,11 @@ import re
 from typing import NamedTuple
 from unicodedata import normalize
 
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import refusals
-from micro_projects.execution.project.models import Contract, Contractor
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 SEVERAL = Refusal(

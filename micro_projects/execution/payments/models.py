@@ -1,4 +1,4 @@
-"""Payment requests and variations (X6, X7)."""
+"""Payment requests and their reversals."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.db.indexes import index_of_given
 from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
-from micro_projects.execution.project.machine import PAYMENT, VARIATION
+from micro_projects.execution.project.machine import PAYMENT
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -114,57 +114,8 @@ class Reversal(Base):
     )
 
 
-class Variation(HasState, Base):
-    """A change of price, scope or time (变更)."""
-
-    __tablename__ = "variation"
-    __table_args__ = (
-        UniqueConstraint("project_id", "number"),
-        CheckConstraint("(contract_id IS NULL) = (milestone_id IS NULL)", name="contract"),
-        CheckConstraint("contract_id IS NOT NULL OR (council AND amount >= 0 AND days = 0)", name="before"),
-        Index(
-            "uq_variation_open",
-            "project_id",
-            unique=True,
-            sqlite_where=text("state IN ('proposed','moved','noticed')"),
-            postgresql_where=text("state IN ('proposed','moved','noticed')"),
-        ),
-    )
-
-    id: Mapped[int] = mapped_column(primary_key=True)
-    project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
-    contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
-    """None: before there is a contract, since nobody can do it for the money (X3)."""
-    milestone_id: Mapped[int | None] = mapped_column(ForeignKey("milestone.id"))
-    """Where the money belongs."""
-    number: Mapped[int]
-    amount: Mapped[Money]
-    """More (or, below zero, less) than contracted."""
-    days: Mapped[int]
-    scope: Mapped[bool]
-    """Whether what is built changes."""
-    council: Mapped[bool]
-    """Whether the council has to resolve it."""
-    reason: Mapped[str] = mapped_column()
-    proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    proposed_at: Mapped[datetime] = mapped_column()
-    decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    decided_reason: Mapped[str | None]
-    """The officer's words; of one that lapsed, a key of `machine.LAPSES`."""
-    effective_at: Mapped[datetime | None]
-    reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "project.variation_proposed", "text", at=proposed_at)
-    )
-
-    @property
-    def waits_for_council(self) -> bool:
-        """The council first: its motion names only the project, so no other variation may take this place meanwhile."""
-        return self.council and self.state == "proposed"
-
-
 only_steps("payment_request", PAYMENT)
-only_steps("variation", VARIATION)
-for table in ("payment_request", "payment_reversal", "variation"):
+for table in ("payment_request", "payment_reversal"):
     never_deleted(table)
 guard(
     "payment_request_fixed",
@@ -294,21 +245,4 @@ guard(
         "+ (SELECT COALESCE(SUM(v.amount), 0) FROM variation v WHERE v.contract_id = c.id "
         "AND v.state = 'effective') - c.amount * c.penalty_most / 10000)"
     ),
-)
-guard(
-    "variation_fixed",
-    "variation",
-    when="UPDATE",
-    sqlite_if=(
-        "NEW.amount <> OLD.amount OR NEW.council <> OLD.council OR NEW.project_id <> OLD.project_id "
-        "OR NEW.milestone_id <> OLD.milestone_id"
-    ),
-)
-# X6: what passes the threshold never takes effect without the council and E6.
-guard(
-    "variation_council",
-    "variation",
-    when="UPDATE",
-    columns="state",
-    sqlite_if="NEW.state = 'effective' AND OLD.state = 'proposed' AND NEW.council",
 )

@@ -10,24 +10,19 @@ from sqlalchemy import Select, func, or_, select, text
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import retention_queries
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.payments.advance_models import AdvanceOwed
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.payments.not_owed import not_owed
+from micro_projects.execution.procurement.models import BidderTie, Procurement
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import (
-    AdvanceOwed,
-    BidderTie,
-    Contract,
-    Contractor,
-    Mending,
-    Milestone,
-    PaymentRequest,
-    Procurement,
-    Project,
-    Reversal,
-    Wait,
-)
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money

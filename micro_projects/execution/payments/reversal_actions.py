@@ -19,6 +19,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person, said
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.rules import SHOWN_WITHIN, payment_code
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import advance_actions
@@ -26,6 +27,8 @@ from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.payments.actions import require_apart_from_payee
+from micro_projects.execution.payments.advance_models import AdvanceOwed
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project import (
     notifications,
     overdue_actions,
@@ -36,7 +39,7 @@ from micro_projects.execution.project import (
 )
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.machine import KEPT, PAYMENT
-from micro_projects.execution.project.models import AdvanceOwed, Contract, PaymentRequest, Project, Reversal
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     PAYMENT_REVERSED,
     REVERSAL_ASKED,

@@ -12,6 +12,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.files.rules import READERS
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.budget import queries as budget
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.invoices import queries as invoices
 from micro_projects.execution.invoices.rules import check_buyer
@@ -19,6 +20,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import (
     award_queries,
     page_queries,
@@ -31,7 +33,8 @@ from micro_projects.execution.project import (
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
-from micro_projects.execution.project.models import Contract, Mending, PaymentRequest, Project
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money

@@ -11,17 +11,18 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import keys, sealing
-from micro_projects.execution.procurement.models import ProcurementFile
+from micro_projects.execution.procurement.models import Procurement, ProcurementFile, Quotation
 from micro_projects.execution.procurement.queries import open_at, papers_of, papers_that_hold, rescoped_since
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
 from micro_projects.execution.project.parties import firm_of
 from micro_projects.extensions import db

@@ -10,16 +10,18 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.actions import cut_short, require_not_suspended
+from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
-from micro_projects.execution.project.models import Award, Contractor, Procurement, Project, Quotation
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import AWARDED, NOT_AWARDED, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -15,8 +15,9 @@ from micro_projects.db import bulk
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import another, built_once
 from micro_projects.execution.procurement import tie_queries
+from micro_projects.execution.procurement.models import Award, BidderTie, Procurement, Quotation
 from micro_projects.execution.project import queries, waiting
-from micro_projects.execution.project.models import Award, BidderTie, Procurement, Quotation, Wait
+from micro_projects.execution.project.models import Wait
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 

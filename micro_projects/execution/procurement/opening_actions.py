@@ -10,15 +10,17 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement import keys, sealing, tie_queries
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
+from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import award_queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.models import BidderTie, Contractor, Procurement, Project, Quotation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, found, require

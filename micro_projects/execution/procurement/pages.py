@@ -8,11 +8,12 @@ from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people
 from micro_projects.execution.firms import records as firm_records
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.firms.rules import NEW, Record
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
+from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
 from micro_projects.execution.project import award_queries
-from micro_projects.execution.project.models import BidderTie, Contractor, Procurement, Quotation
 from micro_projects.kernel.money import ZERO, Money
 
 

@@ -12,19 +12,18 @@ from micro_projects.community.files.models import File
 from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.procurement.models import ProcurementFile
-from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, PAPERS
-from micro_projects.execution.project.models import (
+from micro_projects.execution.procurement.models import (
     Award,
     BidderTie,
-    Contract,
-    Contractor,
     Procurement,
-    Project,
+    ProcurementFile,
     Quotation,
-    Variation,
 )
+from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, PAPERS
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

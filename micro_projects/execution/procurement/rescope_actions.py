@@ -5,9 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.execution.contracts import variation_actions
+from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.project import award_queries, queries, refusals
 from micro_projects.execution.project.machine import VARIATION
-from micro_projects.execution.project.models import Project, Variation
+from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require

@@ -19,18 +19,13 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
+from micro_projects.execution.firms.models import Contractor, FirmMark
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.queries import tied_to_payee
+from micro_projects.execution.procurement.models import Award, BidderTie, Quotation
 from micro_projects.execution.procurement.rules import Bidder, Overseer, Tie, ties
 from micro_projects.execution.project import award_queries, parties, queries, refusals
-from micro_projects.execution.project.models import (
-    Award,
-    BidderTie,
-    Contractor,
-    FirmMark,
-    PaymentRequest,
-    Project,
-    Quotation,
-)
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal.author_queries import select_authors

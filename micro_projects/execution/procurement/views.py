@@ -13,6 +13,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
@@ -20,11 +21,12 @@ from micro_projects.execution.procurement import pages as procurement_pages
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
 from micro_projects.execution.procurement import rules as procurement_rules
+from micro_projects.execution.procurement.models import Procurement, Quotation
 from micro_projects.execution.project import asked_queries, award_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.answering import answer, keep
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
-from micro_projects.execution.project.models import Contractor, Procurement, Project, Quotation
+from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import Refused, require

@@ -10,9 +10,12 @@ from flask import render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import Prepared
+from micro_projects.execution.contracts.models import Variation
+from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.models import Project, Reversal, Termination, Variation
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import NOT_ALLOWED, may

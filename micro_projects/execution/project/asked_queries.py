@@ -22,25 +22,17 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import another, built_once
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.payments.advance_models import AdvanceOwed
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project.machine import KEPT, MACHINE
-from micro_projects.execution.project.models import (
-    AdvanceOwed,
-    Award,
-    BidderTie,
-    Contract,
-    Contractor,
-    EvidenceFile,
-    Mending,
-    Milestone,
-    PaymentRequest,
-    Procurement,
-    Project,
-    Termination,
-    Variation,
-    Wait,
-)
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.rules import ASKS
+from micro_projects.execution.settlement.models import Mending, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money

@@ -1,4 +1,4 @@
-"""The project, and what it waits for. Its parts' tables stand in ``*_models.py``, loaded from here."""
+"""The project, and what it is waiting for."""
 
 from datetime import date, datetime
 
@@ -8,30 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.db.triggers import guard, never_deleted, only_steps
 from micro_projects.disclosure.log.models import not_let_go
-from micro_projects.execution.acceptance.models import (
-    Acceptance,
-    CheckItem,
-    CheckTurn,
-    Impression,
-    ImpressionAnswer,
-)
-from micro_projects.execution.contracts.models import Contract, Evidence, Milestone, MilestoneCheck
-from micro_projects.execution.contracts.pause_models import Pause
-from micro_projects.execution.firms.models import Contractor, FirmMark, Suspension
-from micro_projects.execution.milestones.models import EvidenceFile
-from micro_projects.execution.payments.advance_models import AdvanceOwed
-from micro_projects.execution.payments.models import PaymentRequest, Reversal, Variation
-from micro_projects.execution.procurement.models import Award, BidderTie, Procurement, Quotation
-from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.settlement.models import (
-    Mending,
-    PenaltyWaiver,
-    Settlement,
-    SettlementDraft,
-    SettlementPoint,
-    Termination,
-)
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -197,37 +174,3 @@ guard(
         "((SELECT kind FROM ledger_account WHERE id = NEW.debit_id) = 'retention'))"
     ),
 )
-
-__all__ = [
-    "Acceptance",
-    "AdvanceOwed",
-    "Award",
-    "BidderTie",
-    "CheckItem",
-    "CheckTurn",
-    "Contract",
-    "Contractor",
-    "Evaluation",
-    "Evidence",
-    "EvidenceFile",
-    "FirmMark",
-    "Impression",
-    "ImpressionAnswer",
-    "Mending",
-    "Milestone",
-    "MilestoneCheck",
-    "Pause",
-    "PaymentRequest",
-    "PenaltyWaiver",
-    "Procurement",
-    "Project",
-    "Quotation",
-    "Reversal",
-    "Settlement",
-    "SettlementDraft",
-    "SettlementPoint",
-    "Suspension",
-    "Termination",
-    "Variation",
-    "Wait",
-]

@@ -12,25 +12,22 @@ from micro_projects.deliberation.council.motions.queries import select_with_offi
 from micro_projects.deliberation.council.sessions.models import Motion
 from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.execution import clock_queries
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.payments.advance_models import AdvanceOwed
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import award_queries, parties, queries, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import (
-    AdvanceOwed,
-    Contract,
-    Contractor,
-    Mending,
-    PaymentRequest,
-    Project,
-    Wait,
-)
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.notifications import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.execution.settlement.rules import reply_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

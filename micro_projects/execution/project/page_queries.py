@@ -18,31 +18,24 @@ from micro_projects.compat.keywords import renamed
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import another, built_once
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.contracts.pause_models import Pause
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.queries import contributed
+from micro_projects.execution.milestones.models import EvidenceFile, Milestone
+from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.advance_queries import unearned_fen
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
+from micro_projects.execution.procurement.models import Award, Procurement
 from micro_projects.execution.project.asked_queries import has_interest
-from micro_projects.execution.project.models import (
-    Acceptance,
-    AdvanceOwed,
-    Award,
-    Contract,
-    Contractor,
-    Evaluation,
-    EvidenceFile,
-    Milestone,
-    Pause,
-    PaymentRequest,
-    Procurement,
-    Project,
-    Reversal,
-    Settlement,
-    Termination,
-    Wait,
-)
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
+from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found

@@ -5,8 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from micro_projects.community.people import queries as people
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest, Project, Termination
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import found, require

@@ -10,7 +10,13 @@ from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.contracts.pause_models import Pause
+from micro_projects.execution.milestones.models import Evidence, Milestone
+from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.payments.not_owed import not_owed
+from micro_projects.execution.procurement.models import Procurement
 from micro_projects.execution.project.award_queries import award as award
 from micro_projects.execution.project.award_queries import contractor as contractor
 from micro_projects.execution.project.award_queries import contractor_of as contractor_of
@@ -19,23 +25,9 @@ from micro_projects.execution.project.award_queries import own_quotation as own_
 from micro_projects.execution.project.award_queries import procurement as procurement
 from micro_projects.execution.project.award_queries import quotations as quotations
 from micro_projects.execution.project.award_queries import was_awarded as was_awarded
-from micro_projects.execution.project.models import (
-    Acceptance,
-    CheckItem,
-    Contract,
-    Evidence,
-    Milestone,
-    Pause,
-    PaymentRequest,
-    Procurement,
-    Project,
-    Reversal,
-    Settlement,
-    Termination,
-    Variation,
-    Wait,
-)
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
+from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found

@@ -15,10 +15,13 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.queries import reversal
 from micro_projects.execution.procurement.tie_queries import barred_from, whole_finance_tied
 from micro_projects.execution.project import asked_queries, queries, rules
-from micro_projects.execution.project.models import Contract, Milestone, PaymentRequest, Project, Wait
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.notifications import ALL_APART, url
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db

@@ -11,6 +11,7 @@ from micro_projects.community.journal.actions import move
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments.conditions import unasked
@@ -18,12 +19,13 @@ from micro_projects.execution.project import award_queries, parties, queries, re
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import KEPT, MACHINE
-from micro_projects.execution.project.models import Contract, Project, Settlement, SettlementDraft
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import ACCOUNT_DRAFTED, TO_ASK_IN_TIME, TO_ASK_LEFT, url
 from micro_projects.execution.settlement import claims, reply_actions, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.claims import earned
 from micro_projects.execution.settlement.claims import owed as owed
+from micro_projects.execution.settlement.models import Settlement, SettlementDraft
 from micro_projects.execution.settlement.queries import Penalty
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

@@ -13,11 +13,13 @@ from sqlalchemy import Select, select
 
 from micro_projects.community.places import queries as places
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.models import Contract, PaymentRequest, Project, Wait
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db

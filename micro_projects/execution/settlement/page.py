@@ -8,14 +8,16 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
+from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.payments.advance_actions import unearned
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import Project, SettlementDraft, Variation
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.page_queries import Whole
 from micro_projects.execution.project.rules import earned_advance
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement.models import SettlementDraft
 from micro_projects.execution.settlement.queries import Penalty, Plan, Worked
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.errors import words

@@ -10,27 +10,24 @@ from sqlalchemy import Executable, Select, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.db.query_cache import another, built_once
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
-from micro_projects.execution.project.models import (
-    Acceptance,
-    CheckItem,
-    CheckTurn,
-    Contract,
-    Contractor,
-    Milestone,
-    PaymentRequest,
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.queries import VOID_PAYMENTS, by_id, pause
+from micro_projects.execution.settlement import rules
+from micro_projects.execution.settlement.models import (
     PenaltyWaiver,
-    Project,
     Settlement,
     SettlementDraft,
     SettlementPoint,
     Termination,
-    Variation,
 )
-from micro_projects.execution.project.queries import VOID_PAYMENTS, by_id, pause
-from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.rules import Delay, Showing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money

@@ -16,7 +16,7 @@ from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
-from micro_projects.execution.project.models import PenaltyWaiver, Project, SettlementDraft, SettlementPoint
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
     ACCOUNT_ANSWERED,
     ACCOUNT_DISPUTED,
@@ -26,6 +26,7 @@ from micro_projects.execution.project.notifications import (
 )
 from micro_projects.execution.settlement import claims, rules
 from micro_projects.execution.settlement import queries as settlement_queries
+from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls

@@ -20,7 +20,9 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.rules import SOURCES
-from micro_projects.execution.project.models import Evaluation, Milestone, Project, Wait
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.indicators.models import TurnoutCell

@@ -18,8 +18,8 @@ from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import another, built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.rules import Said
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import found

@@ -14,7 +14,9 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.execution.project.models import Contract, PaymentRequest, Project
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal

@@ -17,7 +17,8 @@ from micro_projects.disclosure.log.population import Population
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.project import closing, parties, waiting
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor

@@ -12,7 +12,8 @@ from typing import NamedTuple
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import send
 from micro_projects.community.people.models import RollEntry
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.parties import require_apart
 from micro_projects.extensions import db
 from micro_projects.kernel import base32

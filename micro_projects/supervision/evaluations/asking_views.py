@@ -11,7 +11,8 @@ from flask import render_template, request, url_for
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.parties import require_apart
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, found, require

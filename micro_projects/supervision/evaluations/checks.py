@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.execution.project.models import Evaluation
+from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.supervision.evaluations import queries

@@ -14,7 +14,8 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.project.closing import ASKED_OF
-from micro_projects.execution.project.models import Evaluation, Project, Wait
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw

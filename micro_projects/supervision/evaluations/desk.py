@@ -13,7 +13,8 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.asked_queries import has_interest
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem

@@ -10,7 +10,8 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.log.queries import disclosed
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.closing import ASKED_OF
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due

@@ -9,7 +9,8 @@ from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.queries import Line
 from micro_projects.supervision.evaluations.rules import MARKS

@@ -14,7 +14,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.supervision.evaluations import rules

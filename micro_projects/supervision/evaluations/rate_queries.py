@@ -14,7 +14,10 @@ from sqlalchemy import case, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.project.models import Contract, Contractor, Evaluation, Project
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.rules import RATED_FROM
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from micro_projects.execution.project.models import Evaluation
+from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.queries import Course

@@ -11,7 +11,8 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.redactions.telling import or_blank
-from micro_projects.execution.project.models import Evaluation, Project
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require

@@ -8,7 +8,9 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 from micro_projects.db.triggers import guard, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.funds.models import Posting, Strike
-from micro_projects.execution.project.models import AdvanceOwed, PaymentRequest, Settlement
+from micro_projects.execution.payments.advance_models import AdvanceOwed
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.proposals.proposal.models import NOTICES

@@ -16,7 +16,11 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
-from micro_projects.execution.project.models import Acceptance, Contract, Evaluation, Project, Settlement
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel import desk
 from micro_projects.kernel.refusal import found

@@ -8,7 +8,9 @@ from sqlalchemy import and_, exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Lot, LotPlace
-from micro_projects.execution.project.models import Award, Contractor, Project
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.procurement.models import Award
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.supervision.oversight.models import Supervisor

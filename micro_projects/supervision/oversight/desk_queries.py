@@ -11,9 +11,11 @@ from sqlalchemy import Executable, ScalarSelect, and_, false, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import another, built_once
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
-from micro_projects.execution.project.models import Contract, Contractor, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST

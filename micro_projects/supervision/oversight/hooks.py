@@ -13,11 +13,12 @@ from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending.retention_queries import Defect
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import MACHINE as PROJECT
-from micro_projects.execution.project.models import Contract, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_

@@ -17,10 +17,10 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.pledges import actions as pledge_actions
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import Milestone
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money

@@ -18,8 +18,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
 from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms import actions as firm_actions
-from micro_projects.execution.project.models import Contract
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import act

@@ -23,8 +23,8 @@ from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import reversal_actions as reversals
 from micro_projects.execution.payments import rules as payment_rules
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import asked_queries, queries
-from micro_projects.execution.project.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, found

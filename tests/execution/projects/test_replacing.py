@@ -19,10 +19,10 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import PAYMENT
-from micro_projects.execution.project.models import Reversal
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import act

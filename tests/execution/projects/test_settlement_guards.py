@@ -9,7 +9,7 @@ from sqlalchemy.exc import DBAPIError
 from makers.projects import SUPERVISOR, Works
 from micro_projects.execution.acceptance import impression_actions as impressions
 from micro_projects.execution.ending import termination_actions
-from micro_projects.execution.project.models import PaymentRequest
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.extensions import db
 from micro_projects.web.transactions import act

@@ -12,10 +12,11 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.execution.contracts.models import Variation
+from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries, waiting
-from micro_projects.execution.project.models import Pause, Variation
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money

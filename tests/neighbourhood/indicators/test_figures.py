@@ -15,7 +15,8 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.project.models import Evaluation, Project, Wait
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import FEWEST

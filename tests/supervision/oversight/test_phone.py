@@ -14,8 +14,8 @@ from makers.project_pages import ProjectPages
 from makers.projects import tied
 from micro_projects.community.files import storage
 from micro_projects.execution.milestones import actions as milestone_actions
+from micro_projects.execution.milestones.models import MilestoneCheck
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.models import MilestoneCheck
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import PhoneEntry

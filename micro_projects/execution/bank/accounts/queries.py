@@ -12,7 +12,8 @@ from micro_projects.community.people.models import PersonKey
 from micro_projects.db.expressions import fixed
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
-from micro_projects.execution.project.models import Contract, Mending
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 
 

@@ -15,9 +15,9 @@ from micro_projects.execution.bank.answering import answer, mine
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Account, CalledBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement.tie_queries import require_untied
 from micro_projects.execution.project import award_queries
-from micro_projects.execution.project.models import Contractor
 from micro_projects.kernel.refusal import found
 from micro_projects.web.access import allow
 from micro_projects.web.context import me, now

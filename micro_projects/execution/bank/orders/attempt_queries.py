@@ -24,7 +24,7 @@ from micro_projects.execution.bank.orders.attempt_rules import Attempts, Booked,
 from micro_projects.execution.bank.statements import back_queries, ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.project.models import PaymentRequest
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 

@@ -8,7 +8,8 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.execution.bank import refusals
 from micro_projects.execution.bank.models import PaymentReceipt
 from micro_projects.execution.bank.orders import payment_queries as order_payments
-from micro_projects.execution.project.models import PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import NOT_YOUR_CONTRACT
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

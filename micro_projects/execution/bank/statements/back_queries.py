@@ -33,16 +33,14 @@ from micro_projects.execution.bank.models import (
     PaymentOrder,
 )
 from micro_projects.execution.bank.queries import PAID_OUT
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
+from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.advance_queries import unearned_fen
-from micro_projects.execution.project.models import (
-    AdvanceOwed,
-    Contract,
-    PaymentRequest,
-    Project,
-    Termination,
-)
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money

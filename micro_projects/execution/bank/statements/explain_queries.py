@@ -20,10 +20,10 @@ from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.models import BankReview
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.queries import may_be
 from micro_projects.execution.funds.strikes.standing_queries import struck_sums
-from micro_projects.execution.project.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import found

@@ -12,14 +12,12 @@ from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.accounts.queries import working
 from micro_projects.execution.bank.models import BankLine, PayeeAccount
 from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import Posting
-from micro_projects.execution.project.models import (
-    AdvanceOwed,
-    Contract,
-    Contractor,
-    PaymentRequest,
-    Termination,
-)
+from micro_projects.execution.payments.advance_models import AdvanceOwed
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 
 

@@ -28,10 +28,12 @@ from micro_projects.execution.bank.models import (
 from micro_projects.execution.bank.queries import PAID_OUT, SHOWN
 from micro_projects.execution.bank.rules import Movement
 from micro_projects.execution.bank.statements.back_queries import PART_BACK
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.standing_queries import stands
-from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE

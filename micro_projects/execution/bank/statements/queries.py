@@ -29,8 +29,10 @@ from micro_projects.execution.bank.statements.ledger_queries import movements as
 from micro_projects.execution.bank.statements.ledger_queries import names as names
 from micro_projects.execution.bank.statements.ledger_queries import of_cycle as of_cycle
 from micro_projects.execution.bank.statements.ledger_queries import whole_orders as whole_orders
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.project.models import Contractor, PaymentRequest, Project
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import found

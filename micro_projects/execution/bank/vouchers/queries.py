@@ -15,17 +15,15 @@ from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.rules import Paid
 from micro_projects.execution.budget import queries as budget
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting, Strike
+from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.advance_queries import unearned_fen
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import (
-    AdvanceOwed,
-    Contract,
-    Contractor,
-    PaymentRequest,
-    Project,
-    Termination,
-)
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE

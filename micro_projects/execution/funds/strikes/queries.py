@@ -14,6 +14,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import another
 from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
 from micro_projects.execution.bank.queries import SHOWN
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.freezes.rules import FROZEN
@@ -22,7 +23,7 @@ from micro_projects.execution.funds.strikes import rules
 from micro_projects.execution.funds.strikes.standing_queries import stands
 from micro_projects.execution.procurement.tie_queries import is_tied
 from micro_projects.execution.project import asked_queries
-from micro_projects.execution.project.models import Contract, Project
+from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.waiting import administers
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor

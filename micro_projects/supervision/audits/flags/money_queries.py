@@ -40,10 +40,12 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.statements import review_queries
 from micro_projects.execution.bank.statements.back_queries import called_back
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
+from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
-from micro_projects.execution.project.models import Contract, Contractor, PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.money import Money as Amount

@@ -35,16 +35,13 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
 from micro_projects.db.query_cache import another, built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract, Variation
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
-from micro_projects.execution.project.models import (
-    Acceptance,
-    Contract,
-    Contractor,
-    Evaluation,
-    Milestone,
-    Project,
-    Variation,
-)
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import ZERO, Money

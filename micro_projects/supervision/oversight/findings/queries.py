@@ -14,7 +14,8 @@ from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.redactions import telling
-from micro_projects.execution.project.models import Contract, Contractor
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import found
 from micro_projects.supervision.oversight import rules

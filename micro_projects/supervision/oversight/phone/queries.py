@@ -12,8 +12,10 @@ from sqlalchemy.orm import undefer
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.asked_queries import has_interest
-from micro_projects.execution.project.models import Contract, Milestone, MilestoneCheck, Project, Wait
+from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.supervision.oversight import rules
