@@ -15,7 +15,7 @@ from micro_projects.community.people.actions import hash_password
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.vault import Vault
 from micro_projects.community.places.models import Place
-from micro_projects.demo import moving, snapshot
+from micro_projects.demo import moving, positions, snapshot
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import Clock, KeptClock, ManualClock
@@ -144,7 +144,7 @@ def _begin(settings: Settings) -> Path:
     """Mark the filling as begun, and put aside what signed the log of a demo that was founded before."""
     mark: Path = settings.home / BEGUN
     in_use = settings.shared or (settings.home / SERVED).exists()
-    is_demos = mark.exists() or (settings.home / moving.STANDS).exists()
+    is_demos = mark.exists() or (settings.home / positions.STANDS).exists()
     if in_use and not is_demos and log_keys.files(settings.keys):
         raise WrongSetting(
             f"{settings.keys} holds a district's keys, which the demo would replace; "

@@ -8,7 +8,7 @@ from flask import Blueprint, Flask, current_app, redirect, render_template, url_
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.sign_in.two_step_views import enter
-from micro_projects.demo import moving
+from micro_projects.demo import moving, positions
 from micro_projects.kernel.refusal import N_, Refusal, found
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -41,7 +41,7 @@ def _bar() -> dict[str, Any]:
     return {
         "demo_bar": {
             "today": now(),
-            "stands": moving.stands(home),
+            "stands": positions.stands(home),
             "stations": STATIONS,
             "moving": moving.played(home),
             "can_move": moving.can_move(current_app),
@@ -73,6 +73,6 @@ def go_on(place: str) -> Any:
     return redirect(url_for("demo.guide"), 303)
 
 
-def _stand(place: str) -> moving.Stand:
-    stands = moving.stands(current_app.extensions["settings"].home)
+def _stand(place: str) -> positions.Stand:
+    stands = positions.stands(current_app.extensions["settings"].home)
     return found(next((one for one in stands if one.place == place), None), NOT_HERE)

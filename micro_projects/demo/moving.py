@@ -8,13 +8,14 @@ from __future__ import annotations
 import json
 import logging
 import threading
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from datetime import datetime
 from pathlib import Path
 
 from flask import Flask
 from sqlalchemy import update
 
+from micro_projects.demo.positions import STANDS
 from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
@@ -23,34 +24,13 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.transactions import act
 
 log = logging.getLogger(__name__)
-STANDS, PROGRESS, STUCK = "demo_stands.json", "demo_progress", "demo_stuck"
-"""Files in HOME: where the communities stand · what is being played · what was played last when it got stuck."""
+PROGRESS, STUCK = "demo_progress", "demo_stuck"
+"""Files in HOME: what is being played · what was played last when it got stuck."""
 CLOCK_SET = Refusal(
     "demo_clock_set",
     N_("演示的时间是启动时指定的，不能往前拨。"),
     N_("去掉 MICRO_PROJECTS_CLOCK，再启动一次。"),
 )
-
-
-@dataclass(frozen=True, slots=True)
-class Stand:
-    """Where a community stands, and the page where a visitor can do something there."""
-
-    place: str
-    name: str
-    name_en: str
-    station: str
-    url: str
-    visitor: str
-    """How the resident signs in whom a visitor plays."""
-
-
-def stands(home: Path) -> list[Stand]:
-    """Every community's station, as it was written last."""
-    try:
-        return [Stand(**one) for one in json.loads((home / STANDS).read_text(encoding="utf-8"))]
-    except FileNotFoundError:
-        return []
 
 
 def write_stands(app: Flask) -> None:
@@ -116,7 +96,7 @@ class Served(KeptClock):
 
 def _play(app: Flask, place: str) -> None:
     from micro_projects.demo import stations
-    from micro_projects.demo.filling import browser
+    from micro_projects.demo.browsing import browser
     from micro_projects.demo.stage import Stage
 
     settings = app.extensions["settings"]

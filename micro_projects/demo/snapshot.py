@@ -17,7 +17,7 @@ from datetime import datetime
 from pathlib import Path
 
 from micro_projects.cycles.pack import Pack
-from micro_projects.demo.moving import STANDS
+from micro_projects.demo.positions import STANDS
 
 FILE = Path(__file__).with_name("snapshot.tar.xz")
 PASSWORD = "micro-projects-demo"
@@ -25,7 +25,7 @@ PASSWORD = "micro-projects-demo"
 DATABASE, KEYS, FILES = "micro-projects.sqlite3", "keys", "files"
 LEFT = "left.json"
 """In the archive: when the story was left, and what played it."""
-_AROUND = ("browsing", "filling", "guide", "moving", "snapshot")
+_AROUND = ("browsing", "filling", "guide", "moving", "positions", "snapshot")
 """Beside the scripts: what keeps and serves what they played."""
 
 

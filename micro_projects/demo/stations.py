@@ -13,7 +13,7 @@ from micro_projects.demo import carrying_out, deliberating, meeting, proposing, 
 from micro_projects.demo.casting import EVERY, Cast
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
 from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS
-from micro_projects.demo.moving import Stand
+from micro_projects.demo.positions import Stand
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
 from micro_projects.execution.project import queries as projects

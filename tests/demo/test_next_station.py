@@ -9,7 +9,7 @@ import pytest
 from flask import Flask
 
 from micro_projects.community.people import queries as people
-from micro_projects.demo import moving
+from micro_projects.demo import moving, positions
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
 from micro_projects.kernel.clock import SystemClock
@@ -30,7 +30,7 @@ def test_the_council_ends_its_session_and_the_vote_opens(app: Flask) -> None:
     playing.join(600)
     assert moving.stuck(home) == []
     assert moving.played(home) is None
-    assert {one.place: one.station for one in moving.stands(home)}["FT-ML"] == "voting"
+    assert {one.place: one.station for one in positions.stands(home)}["FT-ML"] == "voting"
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
 
@@ -38,7 +38,7 @@ def test_the_council_ends_its_session_and_the_vote_opens(app: Flask) -> None:
 @pytest.mark.slow
 def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) -> None:
     home = app.extensions["settings"].home
-    code = next(one.url for one in moving.stands(home) if one.place == "FT-GY").split("/")[2]
+    code = next(one.url for one in positions.stands(home) if one.place == "FT-GY").split("/")[2]
     with app.app_context(), act() as now:
         account = people.account("gy-moderator")
         assert account is not None
@@ -48,7 +48,7 @@ def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) 
     assert moving.begin(app, "FT-GY")
     next(one for one in threading.enumerate() if one.name == "demo FT-GY").join(600)
     assert not (home / moving.STUCK).exists()
-    (stand,) = (one for one in moving.stands(home) if one.place == "FT-GY")
+    (stand,) = (one for one in positions.stands(home) if one.place == "FT-GY")
     assert (stand.station, stand.url) == ("voting", f"/rounds/{code.removesuffix('1')}2/vote")
 
 

@@ -13,7 +13,7 @@ from flask import Flask
 
 from micro_projects.app import TICK_MARK, create_app
 from micro_projects.cli.main import cli
-from micro_projects.demo import carrying_out, filling, guide, moving, stations
+from micro_projects.demo import carrying_out, filling, guide, positions, stations
 from micro_projects.demo.casting import LIANHUA
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.periods import uptime_actions
@@ -48,7 +48,7 @@ def test_its_log_can_be_signed_further(app: Flask) -> None:
 
 def test_every_community_has_something_to_do(app: Flask) -> None:
     """Each button of the bar leads in, to a page that opens."""
-    stands = moving.stands(app.extensions["settings"].home)
+    stands = positions.stands(app.extensions["settings"].home)
     assert {"proposing", "council", "voting"} <= {stand.station for stand in stands}, RENEW
     for stand in stands:
         client = app.test_client()

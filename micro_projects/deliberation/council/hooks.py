@@ -14,14 +14,13 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.desk import desk
-from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.motions.queries import select_with_office
 from micro_projects.deliberation.council.seats import desk as seat_desk
-from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
@@ -136,6 +135,6 @@ LISTENS = (
     ("lot_drawn", LOT_PURPOSE, minutes_actions.signers_drawn),
     ("proposals_moved", "proposal", proposals_moved),
     ("decisions_void", "proposal", decisions_void),
-    ("role_given", "person", live.members_changed),
-    ("role_ended", "person", live.members_changed),
+    ("role_given", "person", actions.members_changed),
+    ("role_ended", "person", actions.members_changed),
 )

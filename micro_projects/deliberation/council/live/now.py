@@ -11,7 +11,6 @@ from functools import wraps
 from typing import Any, ParamSpec, TypeVar
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.council.live import bells as live_bells
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.live import state as live_state
@@ -20,10 +19,11 @@ from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.hall import Hall
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
+from micro_projects.deliberation.council.speaking.floor import lapse
 from micro_projects.deliberation.council.speaking.queries import Floor
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.actor import Actor
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -62,8 +62,6 @@ def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None
 
 def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
     """What follows from any change of a session, whoever made it."""
-    from micro_projects.deliberation.council.speaking.actions import lapse
-
     db.session.flush()
     hall = halls.hall(session)
     _note_quorum(by, hall, now)
@@ -93,16 +91,6 @@ def write_missing(now: datetime) -> None:
 def state(session: CouncilSession) -> dict[str, Any]:
     """What is public of a session, from what is kept: its row says the same after every act."""
     return live_state.state(halls.hall(session), speaking_queries.floor(session))
-
-
-def members_changed(holding: RoleHolding, now: datetime) -> None:
-    """Somebody's seat began or ended while a session runs: its base is another, and who is no member has left it."""
-    from micro_projects.deliberation.council.sessions.actions import without_former_members
-
-    if holding.role == "council_member":
-        for session in live_queries.running_in(holding.place_id):
-            without_former_members(halls.hall(session), now)
-            settle(CLOCK_ACTOR, session, now)
 
 
 def _note_quorum(by: Actor, hall: Hall, now: datetime) -> None:

@@ -8,11 +8,13 @@ from datetime import datetime, timedelta
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
+from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.live import refusals as live_refusals
-from micro_projects.deliberation.council.live.now import in_session
+from micro_projects.deliberation.council.live.now import in_session, settle
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.motions.vote_leaving import has_voted_now, lapse, take_back_vote
@@ -28,7 +30,7 @@ from micro_projects.deliberation.council.sessions.models import (
 from micro_projects.deliberation.council.sessions.wording import facts_of
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
@@ -295,3 +297,11 @@ def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:
 def _leave(by: Actor, hall: Hall, items: Sequence[AgendaItem], now: datetime) -> None:
     lapse(by, [motion for item in items for motion in hall.pending(item)], now)
     journal.move_each(items, rules.ITEM, "put_off", by=by, at=now)
+
+
+def members_changed(holding: RoleHolding, now: datetime) -> None:
+    """Somebody's seat began or ended while a session runs: its base is another, and who is no member has left it."""
+    if holding.role == "council_member":
+        for session in live_queries.running_in(holding.place_id):
+            without_former_members(halls.hall(session), now)
+            settle(CLOCK_ACTOR, session, now)

@@ -9,13 +9,12 @@ from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live import refusals as live_refusals
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import Hall
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.queries import chairs
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
+from micro_projects.deliberation.council.speaking.floor import end_speech
 from micro_projects.deliberation.council.speaking.models import Speech
-from micro_projects.deliberation.council.speaking.queries import Floor
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -107,7 +106,7 @@ def end(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> No
     require(by.id == speech.person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)
     require(speech.kind == "speech" or by.id == speech.person_id, live_refusals.POINT_NEEDS_RULING)
-    _end(by, session, speech, now)
+    end_speech(by, session, speech, now)
 
 
 @in_session
@@ -134,7 +133,7 @@ def rule_on(
     require(reason, live_refusals.RULING_NEEDS_REASON)
     speech.ruling, speech.ruling_reason = ruling, reason
     journal.write(by, "speech.rule", session.ref, now, speech=speech.number, ruling=ruling)
-    _end(by, session, speech, now)
+    end_speech(by, session, speech, now)
 
 
 @in_session
@@ -146,57 +145,3 @@ def withdraw(by: Actor, session: CouncilSession, speech: Speech, now: datetime) 
     speech.withdrawn_at = now
     db.session.flush()
     journal.write(by, "speech.withdraw", session.ref, now, speech=speech.number, person=speech.person_id)
-
-
-def lapse(by: Actor, hall: Hall, floor: Floor, now: datetime) -> bool:
-    """After any act: who left, stands aside, or whose item is over has the floor no more, nor waits for it.
-
-    While a roll is called nobody makes a speech; those who wait go on waiting.
-    """
-    item = hall.current
-    may = {m.person_id for m in hall.entitled(item)} if item is not None else set()
-
-    def goes_on(speech: Speech) -> bool:
-        return item is not None and speech.item_id == item.id and speech.person_id in may
-
-    changed = False
-    for speaking in floor.given:
-        if not goes_on(speaking) or (hall.voting is not None and speaking.kind == "speech"):
-            _end(by, hall.session, speaking, now)
-            changed = True
-    for speech in floor.waiting:
-        if not goes_on(speech):
-            speech.withdrawn_at = now
-            db.session.flush()
-            journal.write(by, "speech.lapse", hall.session.ref, now, speech=speech.number)
-            changed = True
-    return changed
-
-
-def _end(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
-    assert speech.given_at is not None
-    _goes_on(speech, now)
-    speech.ended_at = now
-    speech.seconds = speaking_rules.seconds(speech.given_at, now, speech.paused_seconds)
-    db.session.flush()
-    if speech.kind == "point_of_order":
-        interrupted = speaking_queries.Floor(speaking_queries.speeches(session.id), {}).paused
-        if interrupted is not None:
-            _goes_on(interrupted, now)
-            db.session.flush()
-    journal.write(
-        by,
-        "speech.end",
-        session.ref,
-        now,
-        speech=speech.number,
-        person=speech.person_id,
-        seconds=speech.seconds,
-    )
-
-
-def _goes_on(speech: Speech, now: datetime) -> None:
-    """What a point of order took is not the speaker's time."""
-    if speech.paused_at is not None:
-        speech.paused_seconds += speaking_rules.seconds(speech.paused_at, now)
-        speech.paused_at = None

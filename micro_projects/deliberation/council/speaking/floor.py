@@ -1,0 +1,69 @@
+"""Ending and resuming speeches, whether the chair does it or it follows from another action."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.speaking import queries as speaking_queries
+from micro_projects.deliberation.council.speaking import rules as speaking_rules
+from micro_projects.deliberation.council.speaking.models import Speech
+from micro_projects.deliberation.council.speaking.queries import Floor
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+
+
+def lapse(by: Actor, hall: Hall, floor: Floor, now: datetime) -> bool:
+    """After any act: who left, stands aside, or whose item is over has the floor no more, nor waits for it.
+
+    While a roll is called nobody makes a speech; those who wait go on waiting.
+    """
+    item = hall.current
+    may = {m.person_id for m in hall.entitled(item)} if item is not None else set()
+
+    def goes_on(speech: Speech) -> bool:
+        return item is not None and speech.item_id == item.id and speech.person_id in may
+
+    changed = False
+    for speaking in floor.given:
+        if not goes_on(speaking) or (hall.voting is not None and speaking.kind == "speech"):
+            end_speech(by, hall.session, speaking, now)
+            changed = True
+    for speech in floor.waiting:
+        if not goes_on(speech):
+            speech.withdrawn_at = now
+            db.session.flush()
+            journal.write(by, "speech.lapse", hall.session.ref, now, speech=speech.number)
+            changed = True
+    return changed
+
+
+def end_speech(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
+    assert speech.given_at is not None
+    resume_speech(speech, now)
+    speech.ended_at = now
+    speech.seconds = speaking_rules.seconds(speech.given_at, now, speech.paused_seconds)
+    db.session.flush()
+    if speech.kind == "point_of_order":
+        interrupted = speaking_queries.Floor(speaking_queries.speeches(session.id), {}).paused
+        if interrupted is not None:
+            resume_speech(interrupted, now)
+            db.session.flush()
+    journal.write(
+        by,
+        "speech.end",
+        session.ref,
+        now,
+        speech=speech.number,
+        person=speech.person_id,
+        seconds=speech.seconds,
+    )
+
+
+def resume_speech(speech: Speech, now: datetime) -> None:
+    """What a point of order took is not the speaker's time."""
+    if speech.paused_at is not None:
+        speech.paused_seconds += speaking_rules.seconds(speech.paused_at, now)
+        speech.paused_at = None
