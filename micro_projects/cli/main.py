@@ -17,6 +17,7 @@ from typing import IO, Any
 import click
 from flask import Flask
 
+from micro_projects import __version__
 from micro_projects.kernel import terminal
 from micro_projects.settings import WrongSetting, from_environment
 
@@ -83,6 +84,7 @@ house = application
 
 
 @click.group(context_settings={"help_option_names": ["-h", "--help"]})
+@click.version_option(__version__, prog_name="micro-projects", message="%(prog)s %(version)s")
 def cli() -> None:
     """民生微实事 · participatory micro-projects."""
 
