@@ -6,13 +6,18 @@ from standard input. Its answer on standard output is one line of JSON followed 
 
 from __future__ import annotations
 
+import sys
+
+if __name__ == "__main__" and hasattr(sys, "set_lazy_imports_filter"):
+    # From Python 3.15 on, Pillow's imports are lazy: they would run when files can no longer be opened.
+    sys.set_lazy_imports_filter(lambda *_: False)
+
 import ctypes
 import errno
 import json
 import os
 import resource
 import struct
-import sys
 import warnings
 from contextlib import suppress
 from importlib import import_module
@@ -176,4 +181,4 @@ def main() -> None:
 
 if __name__ == "__main__":
     main()
-    os._exit(0)  # the interpreter's clean-up would add a tenth to the cost of a small photo
+    os._exit(0)  # nothing needs the interpreter's clean-up
