@@ -1,15 +1,22 @@
-"""The years whose holidays the tests know: the later ones are not announced, whatever release of the library is in."""
+"""Tests know the holidays up to 2026 only, whatever release of the library is installed, so their dates are stable."""
 
 from __future__ import annotations
 
-import chinese_calendar
+import pytest
+
+from micro_projects.community.places import calendar_source
 
 LAST = 2026
 """Every test begins in this year."""
 
+_is_announced = calendar_source.is_announced
+
 
 def forget_later_years() -> None:
     """A test that needs a later year's holidays enters them itself (`makers/holidays.py`)."""
-    for days in (chinese_calendar.holidays, chinese_calendar.workdays, chinese_calendar.in_lieu_days):
-        for day in [day for day in days if day.year > LAST]:
-            del days[day]
+    calendar_source.is_announced = lambda year: year <= LAST and _is_announced(year)
+
+
+def learn_later_years(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For the rest of one test, know every year that the library has: as after an upgrade."""
+    monkeypatch.setattr(calendar_source, "is_announced", _is_announced)

@@ -10,7 +10,14 @@ import click
 from flask_babel import gettext as _
 
 from micro_projects import tables
-from micro_projects.community.places import actions, calendar_file, map_actions, map_rules, queries
+from micro_projects.community.places import (
+    actions,
+    calendar_file,
+    holiday_notice,
+    map_actions,
+    map_rules,
+    queries,
+)
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web import import_feedback as said
 from micro_projects.web.transactions import act
@@ -27,20 +34,25 @@ def calendar() -> None:
     "--whole-years", is_flag=True, help="The file's years have no other special days than it names."
 )
 @click.option("--check", is_flag=True, help="Only say what would change.")
+@click.option("--year", type=click.IntRange(2020, 2199), help="The notice's year, if its text names none.")
 @said.TOLD
-def import_calendar(file: Path, whole_years: bool, check: bool, columns: Sequence[str]) -> None:
-    """Make a new edition of the calendar from a spreadsheet or CSV file: the days it names change, others stay."""
+def import_calendar(
+    file: Path, whole_years: bool, check: bool, columns: Sequence[str], year: int | None = None
+) -> None:
+    """Make a new version of the calendar from the State Council's notice (a text file), or from a table.
+
+    The notice replaces its whole year. A spreadsheet or CSV file changes only the days it names.
+    """
     with file.open("rb") as opened:
         book = tables.read_workbook(opened.read(tables.LARGEST + 1))
-    read = tables.read(book, calendar_file.CALENDAR, said.told_in(calendar_file.CALENDAR, columns))
-    days, faults = calendar_file.read(read.rows)
-    for one in read.notes:
-        click.echo(said.note(one), err=True)
-    for fault in sorted([*read.faults, *faults], key=lambda fault: fault.line):
-        click.echo(said.fault(fault), err=True)
-    if read.faults or faults:
-        sys.exit(2)
-    changes = calendar_file.laid_over(days, queries.standing_calendar(), whole_years=whole_years)
+    standing = queries.standing_calendar()
+    if holiday_notice.is_notice(book.text):
+        year = year or holiday_notice.find_year(book.text)
+        days = holiday_notice.read(book.text, year)
+        changes = calendar_file.laid_over(days, standing, whole_years=True, partly=[year - 1])
+    else:
+        days = _read_table(book, columns)
+        changes = calendar_file.laid_over(days, standing, whole_years=whole_years)
     _say(changes)
     if check:
         return
@@ -49,6 +61,18 @@ def import_calendar(file: Path, whole_years: bool, check: bool, columns: Sequenc
         version = actions.import_calendar(CLOCK_ACTOR, lines, at)
     years = sorted({d.on.year for d in days})
     click.echo(f"calendar edition {version.id}: {', '.join(map(str, years))}")
+
+
+def _read_table(book: tables.Workbook, columns: Sequence[str]) -> list[calendar_file.Day]:
+    read = tables.read(book, calendar_file.CALENDAR, said.told_in(calendar_file.CALENDAR, columns))
+    days, faults = calendar_file.read(read.rows)
+    for one in read.notes:
+        click.echo(said.note(one), err=True)
+    for fault in sorted([*read.faults, *faults], key=lambda fault: fault.line):
+        click.echo(said.fault(fault), err=True)
+    if read.faults or faults:
+        sys.exit(2)
+    return days
 
 
 def _say(changes: calendar_file.Changes) -> None:

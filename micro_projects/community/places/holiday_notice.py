@@ -25,6 +25,12 @@ OTHER_YEAR = Refusal(
     N_("请核对是哪一年的通知。"),
     422,
 )
+NO_YEAR = Refusal(
+    "notice_without_year",
+    N_("没有从通知里读出年份。"),
+    N_("请把通知的标题一起复制，或者用 --year 指定年份。"),
+    422,
+)
 _HEAD = r"[一二三四五六七八九十]+[、.．]([^:：\n]{2,20})[:：]"  # zh only
 _ITEM = re.compile(rf"(?m)^{_HEAD}(.+)$")
 _BROKEN = re.compile(rf"(?<!。)\n(?!{_HEAD})|\n(?=\d)")  # zh only
@@ -36,6 +42,19 @@ _INSTEAD = re.compile(r"([^，,]+)补[休假]")  # zh only
 """The days off for a feast that falls on a weekend."""
 _WEEK = "一二三四五六日"  # zh only
 _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")  # zh only
+
+
+def is_notice(text: str) -> bool:
+    """Whether a text has an item such as 一、元旦：1月1日…, as the notice does and a table does not."""
+    return re.search(rf"{_HEAD}{_DAY}", "".join(text.split())) is not None
+
+
+def find_year(text: str) -> int:
+    """The year that the notice's title or opening sentence names; refused when there is none."""
+    found = re.search(r"(20\d\d)年(?:部分节假日|元旦)", "".join(text.split()))  # zh only
+    if found is None:
+        raise Refused(NO_YEAR)
+    return int(found[1])
 
 
 def read(text: str, year: int) -> list[Day]:

@@ -1,0 +1,150 @@
+"""Announced holidays reach the calendar: at founding, after an upgrade, and from the notice's text."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+import pytest
+from click.testing import CliRunner
+from sqlalchemy import select
+
+from micro_projects.clockwork import tick
+from micro_projects.commands import attach
+from micro_projects.community.places import actions, calendar_file, calendar_source
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.calendar_file import Day, Standing
+from micro_projects.community.places.calendar_rules import notice_period
+from micro_projects.disclosure.log.models import LogEntry
+from micro_projects.extensions import db
+from micro_projects.founding import checks
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.web.acting import act
+from micro_projects.web.show import ZONE
+from support import announced
+from support.first_day import NOTICE
+
+UPGRADED = datetime(2026, 12, 31, 9, tzinfo=ZONE)
+
+
+@pytest.fixture
+def upgrade(inside, founded, clock, monkeypatch):
+    """Call it to install a release that knows 2027 in a district that was founded without."""
+
+    def run():
+        clock.move_to(UPGRADED)
+        announced.learn_later_years(monkeypatch)
+        tick(inside)
+        db.session.rollback()  # to see what the scheduler wrote
+
+    return run
+
+
+def enter(*days):
+    changes = calendar_file.laid_over(days, places.standing_calendar())
+    with act() as now:
+        lines = [actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in changes.days]
+        actions.import_calendar(CLOCK_ACTOR, lines, now)
+
+
+def test_a_new_district_has_2027_with_its_working_weekends(monkeypatch):
+    announced.learn_later_years(monkeypatch)
+    rows = list(calendar_source.rows([2027]))
+    assert not any(row.provisional for row in rows)
+    assert {f"{row.date:%m-%d}": row.name for row in rows if row.working and row.date.weekday() >= 5} == {
+        "01-31": "春节调休上班",
+        "02-14": "春节调休上班",
+        "05-08": "劳动节调休上班",
+        "09-26": "国庆节调休上班",
+        "10-09": "国庆节调休上班",
+    }
+    assert [row.date.day for row in rows if row.name == "春节"] == [5, 6, 7, 8, 9, 10, 11, 12]
+
+
+@pytest.mark.founded
+def test_an_upgraded_district_gets_2027_once_and_discloses_it(upgrade, inside, clock):
+    def last_day():
+        return notice_period(datetime(2027, 2, 3, 9, tzinfo=ZONE), 5, places.calendar()).last_day
+
+    before = places.standing_calendar()
+    assert last_day() == date(2027, 2, 10)
+    upgrade()
+    assert last_day() == date(2027, 2, 17)
+    assert not list(checks.holidays())
+    assert before.years[2026] == places.standing_calendar().years[2026]
+    assert {on for on in before.days if on.year < 2027} == {
+        on for on in places.calendar().days if on.year < 2027
+    }
+    disclosed = db.session.scalars(
+        select(LogEntry.issued_at).where(LogEntry.kind == "calendar.version")
+    ).all()
+    assert (len(disclosed), max(disclosed)) == (2, UPGRADED)
+    clock.move_to(UPGRADED.replace(hour=12))
+    tick(inside)
+    db.session.rollback()
+    assert places.calendar().version == "2"
+
+
+@pytest.mark.founded
+def test_days_that_staff_entered_are_kept(upgrade):
+    enter(
+        Day(date(2027, 3, 8), False, "区庆", "区政府通知", False),
+        Day(date(2027, 10, 1), True, "", "区政府通知", False),
+    )
+    upgrade()
+    standing, calendar = places.standing_calendar(), places.calendar()
+    assert standing.days[date(2027, 3, 8)].name == "区庆"
+    assert calendar.is_working_day(date(2027, 10, 1))
+    assert not calendar.is_working_day(date(2027, 2, 11))
+    assert standing.years[2027] == (f"{calendar_source.ANNOUNCED}；区政府通知", False)
+
+
+@pytest.mark.founded
+@pytest.mark.parametrize("provisional", [False, True])
+def test_a_whole_year_that_staff_entered_is_left_alone(upgrade, provisional):
+    enter(*(Day(date(2027, 7, day), False, "假", "区政府通知", provisional) for day in range(1, 20)))
+    before = places.standing_calendar()
+    upgrade()
+    assert places.standing_calendar() == before
+
+
+def test_a_missing_year_is_added_with_the_days_it_moves_in_the_december_before():
+    days = calendar_source.complete_year(2019, Standing({}, {2018: ("通知", False)}))
+    by_date = {day.on: day for day in days}
+    assert len([day for day in days if day.on.year == 2019]) == 365
+    assert (by_date[date(2018, 12, 29)].working, by_date[date(2018, 12, 31)].working) == (True, False)
+    assert not any(day.provisional for day in days)
+
+
+@pytest.fixture
+def import_text(inside, founded, environment, tmp_path):
+    def run(text, *flags, encoding="utf-8"):
+        file = tmp_path / "notice.txt"
+        file.write_text(text, encoding=encoding)
+        db.session.rollback()
+        return CliRunner().invoke(attach(), ["calendar", "import", str(file), *flags], env=environment)
+
+    return run
+
+
+@pytest.mark.founded
+@pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
+def test_the_command_takes_the_notice_as_text(import_text, encoding):
+    enter(Day(date(2026, 2, 28), False, "", "误填", False))
+    result = import_text(NOTICE, encoding=encoding)
+    assert result.exit_code == 0, result.output
+    assert "改变 1 天" in result.output
+    assert places.standing_calendar().days[date(2026, 2, 28)].name == "春节调休上班"
+
+
+@pytest.mark.founded
+def test_a_notice_without_its_year_or_cut_short_changes_nothing(import_text):
+    items = NOTICE.partition("\n")[2]
+    for text, flags, said in (
+        (items, (), "--year"),
+        (items, ("--year", "2027"), "2027-01-01"),
+        (NOTICE[: NOTICE.index("四、")], (), "3个节日"),
+    ):
+        result = import_text(text, *flags)
+        assert (result.exit_code != 0, said in result.output) == (True, True), result.output
+    assert import_text(items, "--year", "2026", "--check").exit_code == 0
+    assert places.calendar().version == "1"
