@@ -10,8 +10,8 @@ from micro_projects.community.places import calendar_source
 from micro_projects.community.places import queries as places
 from micro_projects.founding import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.due import Due, Job, require_due
-from micro_projects.web.show import ZONE
+from micro_projects.kernel.jobs import Due, Job, require_due
+from micro_projects.web.formatting import ZONE
 
 
 def find_addable_years(now: datetime) -> Iterator[Due]:

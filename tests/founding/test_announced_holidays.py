@@ -5,12 +5,9 @@ from __future__ import annotations
 from datetime import date, datetime
 
 import pytest
-from click.testing import CliRunner
 from sqlalchemy import select
 
-from micro_projects.clockwork import tick
-from micro_projects.commands import attach
-from micro_projects.community.places import actions, calendar_file, calendar_source
+from micro_projects.community.places import actions, calendar_file, calendar_source, commands
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_file import Day, Standing
 from micro_projects.community.places.calendar_rules import notice_period
@@ -18,10 +15,13 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.founding import checks
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.acting import act
-from micro_projects.web.show import ZONE
+from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.transactions import act
 from support import announced
 from support.first_day import NOTICE
+
+pytestmark = pytest.mark.integration
 
 UPGRADED = datetime(2026, 12, 31, 9, tzinfo=ZONE)
 
@@ -116,12 +116,12 @@ def test_a_missing_year_is_added_with_the_days_it_moves_in_the_december_before()
 
 
 @pytest.fixture
-def import_text(inside, founded, environment, tmp_path):
+def import_text(inside, founded, tmp_path):
     def run(text, *flags, encoding="utf-8"):
         file = tmp_path / "notice.txt"
         file.write_text(text, encoding=encoding)
         db.session.rollback()
-        return CliRunner().invoke(attach(), ["calendar", "import", str(file), *flags], env=environment)
+        return inside.test_cli_runner().invoke(commands.import_calendar, [str(file), *flags])
 
     return run
 
@@ -139,12 +139,11 @@ def test_the_command_takes_the_notice_as_text(import_text, encoding):
 @pytest.mark.founded
 def test_a_notice_without_its_year_or_cut_short_changes_nothing(import_text):
     items = NOTICE.partition("\n")[2]
-    for text, flags, said in (
-        (items, (), "--year"),
-        (items, ("--year", "2027"), "2027-01-01"),
-        (NOTICE[: NOTICE.index("四、")], (), "3个节日"),
+    for text, flags, code in (
+        (items, (), "notice_without_year"),
+        (items, ("--year", "2027"), "other_year"),
+        (NOTICE[: NOTICE.index("四、")], (), "no_holidays"),
     ):
-        result = import_text(text, *flags)
-        assert (result.exit_code != 0, said in result.output) == (True, True), result.output
+        assert import_text(text, *flags).exception.refusal.code == code
     assert import_text(items, "--year", "2026", "--check").exit_code == 0
     assert places.calendar().version == "1"

@@ -1,4 +1,4 @@
-"""Kept for programs written against earlier releases. The application itself uses `decoding.py`."""
+"""Opening a picture in the calling process. The application itself uses `community.files.decoding`."""
 
 from __future__ import annotations
 
