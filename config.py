@@ -365,7 +365,7 @@ def _with_kept_secret(s: Settings) -> Settings:
     kept = s.home / "secret_key"
     if not kept.exists() or not kept.stat().st_size:
         s.home.mkdir(parents=True, exist_ok=True)
-        atomic_file.keep(kept, secrets.token_hex(32).encode())
+        atomic_file.write_atomically(kept, secrets.token_hex(32).encode())
     return replace(s, secret_key=kept.read_text(encoding="utf-8").strip())
 
 

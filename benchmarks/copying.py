@@ -23,7 +23,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes.actions import root_of
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 ONCE = frozenset(
     "log log_key log_checkpoint log_entry log_node content_part calendar_version calendar_year calendar_day heartbeat "
@@ -201,7 +201,7 @@ def _said(entry: dict[str, Any], parts: list[Part], words: Mapping[str, str], mo
     for part in parts:
         body = part.body
         if part.name == "text" and body is not None:
-            body = fill(entry["sentence"], json.loads(entry["sentence_facts"]), "zh").encode()
+            body = format_message(entry["sentence"], json.loads(entry["sentence_facts"]), "zh").encode()
         elif body is not None and part.media != "application/pdf":
             body = _reworded(body.decode(), words).encode()
         if body is not None and part.salt is not None:

@@ -21,8 +21,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.verification.evidence import bundle, queries
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 
 START = datetime.fromisoformat("2026-03-02T09:00+08:00")
 SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000
@@ -70,17 +70,17 @@ def fill(app: Flask, size: int) -> None:
     """A cycle with `size` opinions disclosed, each with own words as a part of its own."""
     cycle = _cycle(app)
     for start in range(0, size, AT_ONCE):
-        with act() as now:
+        with begin_write() as now:
             for _n in range(start, min(start + AT_ONCE, size)):
                 disclosing.disclose(
                     "deliberation.agenda_opinion",
-                    say("对%(year)d年周期的议题提出意见。", year=2026),
+                    build_message("对%(year)d年周期的议题提出意见。", year=2026),
                     place_id=cycle.place_id,
                     path=cycle.path,
                     at=now,
                     ref=cycle.ref,
                     code=cycle.code,
-                    facts={"cycle": cycle.code, "silent": False, "text": own_parts.said(COMMENT)},
+                    facts={"cycle": cycle.code, "silent": False, "text": own_parts.mark_user_text(COMMENT)},
                 )
 
 
@@ -95,11 +95,11 @@ def _cycle(app: Flask) -> Cycle:
         "executing": (start + timedelta(days=80), None),
     }
     by = known.actor("moderator", clock.now())
-    with act() as now:
+    with begin_write() as now:
         cycle = cycles.plan(by, known.place(), 2026, Pack(), dates, now)
-    with act() as now:
+    with begin_write() as now:
         cycles.decided(cycle.id, True, by, now)
-    with act() as now:
+    with begin_write() as now:
         cycles.open_cycle(known.actor("officer", now), cycle, now)
     return cycle
 

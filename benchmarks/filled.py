@@ -33,7 +33,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import casting, keys, queries
 from micro_projects.voting.rounds.models import Round, RoundVoter
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot, year
 from support.databases import Databases
 
@@ -195,7 +195,7 @@ def vote(size: Size) -> None:
     on_it = list(queries.terms(round_).costs)
     voters = db.session.scalars(select(RoundVoter.entry_id).where(RoundVoter.round_id == round_.id)).all()
     drawn = random.Random(1)
-    with act() as now:
+    with begin_write() as now:
         for entry in drawn.sample(voters, size.ballots):
             chosen = Ballot(tuple(drawn.sample(on_it, drawn.randint(1, round_.most))))
             casting.put_ballot(round_, entry, "web", chosen, "", now)
@@ -203,7 +203,7 @@ def vote(size: Size) -> None:
         "INSERT INTO journal (at, person_id, act, subject_kind, subject_id, about_id, facts) SELECT :at, e.person_id, "
         "'ballot.cast', 'round', m.round_id, m.round_id, '{}' FROM roll_mark m JOIN roll_entry e ON e.id = m.entry_id"
     )
-    with act() as now:
+    with begin_write() as now:
         db.session.execute(text(journalled), {"at": f"{now:%Y-%m-%d %H:%M:%S.%f}"})
 
 

@@ -45,7 +45,7 @@ from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.opening import import_actions, import_chain
 from micro_projects.web.models import SentForm
-from micro_projects.web.transactions import act, pressed
+from micro_projects.web.transactions import begin_form_write, begin_write
 from support import boards
 from support.voting import Story
 
@@ -78,11 +78,11 @@ def play_reaching(watch: Watch) -> None:
             made = activation.draw(
                 [one.person_id for one in waiting.residents(place.id, story.clock.now(), slips.MOST)]
             )
-            with act() as now:
+            with begin_write() as now:
                 activation.issue(worker, place, made, now)
         with by_message(story):
             for some in message_actions.in_turns(place, story.clock.now())[:TIMES]:
-                with act() as now:
+                with begin_write() as now:
                     message_actions.send_to_waiting(worker, place, some, now)
             story.clock.forward(timedelta(hours=24))
             deliver(story)
@@ -97,11 +97,11 @@ def play_reaching(watch: Watch) -> None:
         began = db.session.scalars(select(Announcement).where(Announcement.but != "")).one()
         for _ in range(TIMES):
             doors = paper.next_doors(began)
-            with act() as now:
+            with begin_write() as now:
                 paper.note(worker, place, began, doors, now)
             to = letters.to_print(story.round.id, None, MOST_LETTERS)
-            round_, made = story.round, {one.entry_id: base32.drawn(LETTER_LENGTH) for one in to}
-            with act() as now:
+            round_, made = story.round, {one.entry_id: base32.generate_code(LETTER_LENGTH) for one in to}
+            with begin_write() as now:
                 codes.issue(worker, round_, made, now)
 
 
@@ -112,7 +112,7 @@ def play_followed(watch: Watch) -> None:
             story.open_cycle()
             made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
             there = db.session.scalars(select(RollEntry.person_id).order_by(RollEntry.id.desc())).all()
-            with act() as now:
+            with begin_write() as now:
                 rows = [
                     {"person_id": person, "subject_id": one.id, "since": now}
                     for n, one in enumerate(made)
@@ -130,7 +130,7 @@ def play_followed(watch: Watch) -> None:
         chosen = [one for one in made if one.state == "selected"]
         story.wait_for("D3", chosen)
         for one in chosen[:TIMES]:
-            with act() as now:
+            with begin_write() as now:
                 ruling = decision_actions.Ruling(True, "第1次", now.date(), "")
                 decision_actions.decide(story.actor("officer"), one, ruling, now)
 
@@ -143,21 +143,21 @@ def play_tables(watch: Watch) -> None:
         import_chain.bring_in(worker, place, counted, import_actions.ahead(counted))
         days = [date(2030, 1, 1) + timedelta(days=n) for n in range(10_000)]
         lines = [places.DayLine(on, on.weekday() < 5 and on.day > 1, "节", "通知", False) for on in days]
-        with act() as now:
+        with begin_write() as now:
             places.import_calendar(story.actor("admin"), lines, now)
         services = [Entry(f"服务{n}", SAID[n:][:100], whom="居民", how="到窗口") for n in range(MOST_LINES)]
-        with act() as now:
+        with begin_write() as now:
             lists.publish(worker, place, "services", services, now)
         tick(story.app)
         outlines = map_rules.read(drawn(300), map_rules.codes_in(drawn(300)))
-        with act() as now:
+        with begin_write() as now:
             map_actions.import_map(worker, place, outlines, now)
 
 
 def play_forgetting(watch: Watch) -> None:
     """The first form and the first wrong password, days after a busy one."""
     with community(watch, 0) as story:
-        with watch.away(), act() as now:
+        with watch.away(), begin_write() as now:
             db.session.execute(
                 insert(SentForm), [{"digest": os.urandom(32), "at": now} for _ in range(STALE)]
             )
@@ -165,10 +165,10 @@ def play_forgetting(watch: Watch) -> None:
                 insert(SignInAttempt), [{"key": os.urandom(32), "at": now} for _ in range(STALE)]
             )
         story.clock.forward(timedelta(days=3))
-        with story.app.test_request_context(method="POST", data={"once": "1"}), pressed():
+        with story.app.test_request_context(method="POST", data={"once": "1"}), begin_form_write():
             pass
-        with act() as now:
-            people.note_tries([os.urandom(32)], now)
+        with begin_write() as now:
+            people.record_attempts([os.urandom(32)], now)
         tick(story.app)
 
 
@@ -180,9 +180,9 @@ def play_arguing(watch: Watch) -> None:
             story.deliberate([made := story.propose("项目", 10_000)])
         there = db.session.scalars(select(RollEntry).order_by(RollEntry.id.desc()).limit(3 * FOLLOWERS)).all()
         for n in range(ARGUMENTS):
-            with act() as now:
+            with begin_write() as now:
                 arguments.write(story.actor(f"resident{n + 1:02d}"), made, "for", f"理由{SAID[n]}", now)
-        with watch.away(), act():
+        with watch.away(), begin_write():
             said = db.session.scalars(select(Argument.id)).all()
             marks = [
                 {"argument_id": one, "entry_id": entry.id, "agrees": (n + one) % 3 > 0}
@@ -192,7 +192,7 @@ def play_arguing(watch: Watch) -> None:
             db.session.execute(insert(ArgumentMark), marks)
         for n in range(TIMES):
             by = story.actor(f"resident{n + 1:02d}")
-            with act() as now:
+            with begin_write() as now:
                 arguments.mark(by, made, ARGUMENTS, True, now)
 
 
@@ -207,11 +207,11 @@ def play_objecting(watch: Watch) -> None:
             select(RollEntry).order_by(RollEntry.id.desc()).limit(OBJECTIONS)
         ).all():
             by = Actor(entry.person_id, "居民", (), (OnRoll(entry.id, place.id, place.path),))
-            with act() as now:
+            with begin_write() as now:
                 objections.file_objection(by, notice, objections.Said(made.ref, SAID[:100]), now)
-        with act() as now:
+        with begin_write() as now:
             deciding.acknowledge_together(officer, db.session.scalars(select(Objection)).all(), now)
-        with act() as now:
+        with begin_write() as now:
             deciding.decide_together(
                 officer, db.session.scalars(select(Objection)).all(), "rejected", SAID, now
             )

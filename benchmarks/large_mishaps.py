@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.oversight.models import Consent
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import boards
 from support.voting import Story
 
@@ -33,16 +33,16 @@ LATE, VOLUNTEERS = 1000, 200
 
 def upheld(story: Story, notice: Notice, against: Subject | None, outcome: str) -> None:
     """Somebody objects to one thing of a notice, or to its procedure, and is right."""
-    with act() as now:
+    with begin_write() as now:
         made = objections.file_objection(
             story.actor("resident02"), notice, objections.Said(against, "没有按规定办"), now
         )
     by = next(
         one for one in map(story.actor, ("officer", "officer2", "district")) if one.id == made.handler_id
     )
-    with act() as now:
+    with begin_write() as now:
         deciding.acknowledge(by, made, now)
-    with act() as now:
+    with begin_write() as now:
         deciding.decide(by, made, outcome, "属实。", now)
     story.to(story.clock.now())
 
@@ -94,7 +94,7 @@ def play_tie(watch: Watch) -> None:
         lot = queries.tie_lot(story.close().id)
         story.to(lot.number_due_at)
         for by in map(story.actor, ("moderator", "affairs")):
-            with act() as now:
+            with begin_write() as now:
                 lots.enter_number(by, lot, "042", now)
         story.to(story.clock.now())
         assert story.round.state == "counted"
@@ -113,7 +113,7 @@ def play_few(watch: Watch) -> None:
         story.close()
         story.close()  # it was extended once
         for one in made:
-            with act() as now:
+            with begin_write() as now:
                 results.resolve_one(story.actor("moderator"), one.id, True, now)
         story.to(story.clock.now())
         assert story.round.state == "adopted"
@@ -127,7 +127,7 @@ def play_volunteers(watch: Watch) -> None:
             watched.begin().born()
             newest = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
             there, project = db.session.scalars(newest).all(), watched.project.id
-            with act() as now:
+            with begin_write() as now:
                 db.session.add_all(Consent(project_id=project, person_id=one, at=now) for one in there)
         watched.pass_days(5)
         watched.numbered(watched.prepared())

@@ -51,7 +51,7 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import RollMark, Round, RoundVoter, SealedBallot
 from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.voting.samples import actions as samples
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers, rundir
 from support.boards import HEARD, hang
 from support.databases import Databases
@@ -90,7 +90,7 @@ def put_on_roll(more: int) -> None:
 
 def without_clues() -> None:
     """The clock leaves out how people are found half typed: no vote asks, and `play_forum` measures those acts."""
-    with act():
+    with begin_write():
         db.session.execute(update(RollEntry).values(has_clues=True))
 
 
@@ -111,7 +111,7 @@ def cast(round_: Round, *, alike: bool = False) -> None:
         marks.append({**one, "channel": "web", "salt": os.urandom(32)})
         box = sealing.seal(round_.public_key, body, round_.ballot_size)
         sealed.append({**one, "sealed": box, "salt": os.urandom(32)})
-    with act():
+    with begin_write():
         db.session.execute(insert(RollMark), marks)
         db.session.execute(insert(SealedBallot), sealed)
 
@@ -136,7 +136,7 @@ def hand_in(round_: Round) -> None:
         {"round_id": round_.id, "entry_id": entry, "channel": "paper", "salt": os.urandom(32)}
         for entry in db.session.scalars(query)
     ]
-    with act():
+    with begin_write():
         db.session.execute(insert(RollMark), marks)
         db.session.execute(update(PaperStub).where(PaperStub.number <= PAPER).values(ended="used"))
 
@@ -160,12 +160,12 @@ def play_round(watch: Watch) -> None:
         for worker in map(story.actor, ("worker1", "worker2")):
             round_ = story.round
             good = upload.check(round_, worker.id, table.encode()).good
-            with act() as now:
+            with begin_write() as now:
                 entry_actions.enter_file(worker, round_, good, now)
         papers.finish(story, PAPER)
         assert story.close().ballots == BALLOTS + PAPER
         marks = samples.marks(story.round)
-        with act() as now:
+        with begin_write() as now:
             samples.draw(story.actor("auditor"), story.round, 20, now, marks)
         story.adopt()
 
@@ -175,7 +175,7 @@ def play_void(watch: Watch) -> None:
     with community(watch) as story:
         opened(watch, story)
         moderator, round_ = story.actor("moderator"), story.round
-        with act() as now:
+        with begin_write() as now:
             results.void(moderator, round_, next(iter(GROUNDS)), now)
         tick(story.app)
         assert not queries.sealed_count(round_.id)
@@ -192,9 +192,9 @@ def play_end(watch: Watch) -> None:
             story.pass_days(2)
         cycle, more = story.cycle, True
         while more:
-            with act() as now:
+            with begin_write() as now:
                 more = any(calls.emit("cycle_ending", "cycle", cycle, CLOCK_ACTOR, now))
-        with act() as now:
+        with begin_write() as now:
             calls.emit("cycle_ended", "cycle", cycle, CLOCK_ACTOR, now)
 
 
@@ -202,7 +202,7 @@ def play_conversation(watch: Watch) -> None:
     """Many answer every statement; their groups are found, and the conversation closes."""
     with community(watch, TALKING) as story:
         place, drawn = story.founded.place(), random.Random(1)
-        with watch.away(), act() as now:
+        with watch.away(), begin_write() as now:
             seeds, period = [f"第{n}个说法是这样的。" for n in range(8)], (now, now + timedelta(days=10))
             talk = viewpoints.open_conversation(
                 story.actor("moderator"), place, "电动车能不能进楼道？", "", period, seeds, now
@@ -240,7 +240,7 @@ def play_staff(watch: Watch) -> None:
         place, since = story.founded.place(), NOW.date()
         lines = [RoleLine(f"王{n}", f"staff{n}", "worker", place.id, since, None) for n in range(STAFF)]
         for turn in in_turns(lines):
-            with act() as now:
+            with begin_write() as now:
                 account_file_actions.take_up(CLOCK_ACTOR, turn, {}, now)
 
 
@@ -254,7 +254,7 @@ def play_council(watch: Watch) -> None:
         while not all(proposal.state == "deliberating" for proposal in made):
             story.pass_days(1)
         for proposal in made[:PROJECTS]:
-            with watch.away(), act() as now:
+            with watch.away(), begin_write() as now:
                 opine(story.actor("officer"), proposal, proposal.estimate, now)
         council = Council(story.app, story.clock, story.founded)
         for forgotten in (True, False):
@@ -296,14 +296,14 @@ def play_forum(watch: Watch) -> None:
             parts=(("moderator", "林主持"), ("notes", "周记录")),
             dimensions=("grid", "age", "sex"),
         )
-        with act() as now:
+        with begin_write() as now:
             forum = forums.call(story.actor("worker1"), story.founded.place(), plan, now)
         ahead = draw_actions.frozen(forum)
-        with act() as now:
+        with begin_write() as now:
             lot = draw_actions.prepare(story.actor("worker1"), forum, "体彩排列五第26001期", soon, now, ahead)
         story.clock.move_to(soon)
         for login in ("worker1", "moderator"):
-            with act() as now:
+            with begin_write() as now:
                 lots.enter_number(story.actor(login), db.session.get_one(Lot, lot.id), "47110", now)
         tick(story.app)
         story.pass_days(4)
@@ -339,7 +339,7 @@ def play_bank(watch: Watch) -> None:
         there = explain_queries.foreign(place)
         like = [one for one in there if one.words.name == "第7号公司"]
         keys, only = [one.key for one in like], explain_queries.among(like, there)  # as its view does
-        with act() as now:
+        with begin_write() as now:
             explain_actions.remember(
                 finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now, only
             )
@@ -374,7 +374,7 @@ def play_founding(watch: Watch) -> None:
         founded_application(ManualClock(BEGAN), empty=True, kind=watch.kind) as empty,
         empty.app.app_context(),
     ):
-        with act() as now:
+        with begin_write() as now:
             made = founding.found(first, now)
         founding.add_rest(rest, made.administrator)
 

@@ -27,8 +27,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import checkpoint, merkle, note, tiles
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.code import ROOT
 from support.serving import COMMAND
 
@@ -135,10 +135,10 @@ def _entries(like: bytes, first: int, size: int) -> Iterator[bytes]:
 def append(app: Flask) -> None:
     """One disclosure, as the last statement of an act."""
     place = places.place("QH")
-    with act() as now:
+    with begin_write() as now:
         disclosing.disclose(
             "cycle.ended",
-            say("年度结束"),
+            build_message("年度结束"),
             place_id=place.id,
             path=place.path,
             at=now,

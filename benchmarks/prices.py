@@ -66,7 +66,7 @@ def fill() -> str:
                 terms += [(term, one, key) for one in (kind, "")]
         for model, rows in ((SubjectRow, subjects), (PastProject, entries)):
             connection.execute(insert(model), rows)
-        bulk.put(PastTerm, "term kind project_id", terms)
+        bulk.insert_rows(PastTerm, "term kind project_id", terms)
     db.session.commit()
     return str(where["path"])
 

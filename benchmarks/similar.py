@@ -127,7 +127,7 @@ def fill() -> int:
             connection.execute(insert(model), rows)
         some = enumerate(texts(PROPOSALS)[start : start + 2_000], first + 1 + start)
         terms = [(where[0], term, key) for key, (*_, found) in some for term in found]
-        bulk.put(SimilarTerm, "place_id term proposal_id", terms)
+        bulk.insert_rows(SimilarTerm, "place_id term proposal_id", terms)
     db.session.commit()
     if db.engine.dialect.name == "postgresql":  # as its autovacuum would
         db.session.execute(text("ANALYZE"))

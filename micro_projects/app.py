@@ -38,9 +38,9 @@ from micro_projects.web import (
     templating,
 )
 from micro_projects.web.application import Application
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.i18n import locale
-from micro_projects.web.transactions import leapt
+from micro_projects.web.transactions import measure_clock_jump
 
 TOP = top()
 MAX_REQUEST = 33 * 1024 * 1024
@@ -163,7 +163,7 @@ def _sign_in(app: Flask) -> None:
 
 def _unready(app: Flask) -> str:
     """Why people cannot be served; empty when they can. A database that is away raises."""
-    if leapt(app) is not None:
+    if measure_clock_jump(app) is not None:
         return "the machine's clock has leapt; see micro-projects clock"
     if signing_failed(app.extensions["clock"].now()):
         return "the log is not signed; see micro-projects doctor"
@@ -175,7 +175,7 @@ def _unready(app: Flask) -> str:
 
 def _context() -> dict[str, Any]:
     """The same for a page and its parts, unless somebody signs in between them, or one is printed in Chinese."""
-    whose = (locale.language(), me_or_none())
+    whose = (locale.language(), get_actor_or_none())
     kept: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
     if kept is None or kept[0] != whose:
         kept = request.environ[_FRAME] = (whose, _frame())
@@ -185,7 +185,7 @@ def _context() -> dict[str, Any]:
 def _frame() -> dict[str, Any]:
     from micro_projects.front.frame import frame
 
-    me = me_or_none()
+    me = get_actor_or_none()
     return {
         "csp_nonce": security.nonce,
         "static_url": static_url,

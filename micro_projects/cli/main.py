@@ -60,7 +60,7 @@ def application() -> Iterator[Flask]:
         with _loading():
             from micro_projects.app import create_app
             from micro_projects.kernel.refusal import Refused
-            from micro_projects.web.errors import cause, line
+            from micro_projects.web.errors import cause, format_refusal
 
             app = create_app(from_environment())
     except (WrongSetting, OSError) as wrong:  # a data folder or key that this account may not read is one too
@@ -70,12 +70,12 @@ def application() -> Iterator[Flask]:
             yield app
         except Refused as refused:
             kind = Unreadable if refused.refusal.status == 422 else NotDone
-            raise kind(line(refused)) from refused
+            raise kind(format_refusal(refused)) from refused
         except WrongSetting as wrong:
             raise Stopped(str(wrong)) from wrong
         except Exception as error:
             if stopped := cause(error):
-                raise NotDone(line(stopped)) from error
+                raise NotDone(format_refusal(stopped)) from error
             raise
 
 
@@ -163,13 +163,13 @@ def tick(until: str | None) -> None:
 def clock(right: bool) -> None:
     """Say what time it is here, and whether the clock has leapt; exit 1 while nothing is done for that."""
     from micro_projects.web.formatting import ZONE
-    from micro_projects.web.transactions import leapt
+    from micro_projects.web.transactions import measure_clock_jump
 
     with application() as app:
         at, steady = app.extensions["clock"].now(), app.extensions.get("steady")
         if right and steady:
             steady.note(at)
-        by = leapt(app)
+        by = measure_clock_jump(app)
     click.echo(f"{at.astimezone(ZONE):%Y-%m-%d %H:%M:%S} ({ZONE})")
     if by is not None:
         raise NotDone(
@@ -328,7 +328,7 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
     def run(*args: Any, **kwargs: Any) -> Any:
         from micro_projects.disclosure.signing.signer import sign_after
         from micro_projects.kernel.refusal import Refused
-        from micro_projects.web.errors import line
+        from micro_projects.web.errors import format_refusal
 
         with application() as app, app.test_request_context():
             try:
@@ -337,7 +337,7 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
                     sign_after(app)
                 return answer
             except Refused as refused:
-                click.echo(line(refused), err=True)
+                click.echo(format_refusal(refused), err=True)
                 sys.exit(2 if refused.refusal.status == 422 else 1)
 
     return run

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.kernel.text import line, narrowed
+from micro_projects.kernel.text import clean_line, normalize_width
 
 LETTER_CODE, SLIP_CODE = 18, 12
 """How long the code of a voting letter is, and that of an activation slip."""
@@ -50,7 +50,7 @@ class Scanned(NamedTuple):
 
 def scanned(typed: str) -> Scanned:
     """A square code gives an address; the code of a letter or a slip stands in it behind the ``#``."""
-    said = line(typed)
+    said = clean_line(typed)
     if re.match(r"https?://", said, re.IGNORECASE):
         try:
             address = urlsplit(said)
@@ -60,18 +60,18 @@ def scanned(typed: str) -> Scanned:
         if behind.kind in ("letter", "slip"):
             return behind
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
-    code, subject = base32.plain(said), _OF_SUBJECT.fullmatch(narrowed(said))
+    code, subject = base32.normalize_code(said), _OF_SUBJECT.fullmatch(normalize_width(said))
     goes_on = subject and subject[1]  # behind its year: no slip does, though its last sign may fit by chance
     if not (goes_on or code[:-1].isdigit()):  # an identity number may end in X
-        if base32.is_whole(code, LETTER_CODE):
+        if base32.is_valid_code(code, LETTER_CODE):
             return Scanned("letter", said)
-        if base32.is_whole(code, SLIP_CODE):
+        if base32.is_valid_code(code, SLIP_CODE):
             return Scanned("slip", code)
-    if subject := subject or _WITHOUT_YEAR.fullmatch(narrowed(said)):
+    if subject := subject or _WITHOUT_YEAR.fullmatch(normalize_width(said)):
         return Scanned("subject", subject[0].upper())
     return Scanned("words", said)
 
 
 def names(typed: str) -> list[str]:
     """The lines of a sheet, as they were typed one below the other."""
-    return [one for one in (line(each) for each in re.split(r"[\n\r;；、]", typed)) if one]
+    return [one for one in (clean_line(each) for each in re.split(r"[\n\r;；、]", typed)) if one]

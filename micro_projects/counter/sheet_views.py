@@ -21,10 +21,10 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.rules import NO_PROPOSAL
 from micro_projects.web.access import NOT_ALLOWED, allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
-from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import pressed
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.transactions import begin_form_write
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ def sheet(place: str, code: str) -> Any:
 
 def _worked_in(place: str) -> Place:
     community = kept_by_me(place)
-    require(is_worker(me(), community.path), NOT_ALLOWED)
+    require(is_worker(get_actor(), community.path), NOT_ALLOWED)
     return community
 
 
@@ -74,7 +74,7 @@ def _page(
     read: Sequence[Line] = (),
     refused: Refused | None = None,
 ) -> Any:
-    shows(proposal.version)
+    record_version(proposal.version)
     page = render_template(
         "counter/sheet.html",
         place=community,
@@ -82,7 +82,7 @@ def _page(
         needed=proposals.cycle_of(proposal).pack.seconders,
         typed=typed,
         read=read,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         entered=request.args.get("entered", type=int),
     )
     return page, refused.refusal.status if refused else 200
@@ -104,10 +104,10 @@ def sheet_post(place: str, code: str) -> Any:
         require(rules.names(request.form.get("looked_up", typed)) == named, rules.NAMES_CHANGED)
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
-        with pressed() as at:
+        with begin_form_write() as at:
             require(len(entries) == len(set(ticked)), rules.ONE_LEFT)
             require_unchanged(proposal.version)
-            sheet_actions.second_sheet(me(), proposal, entries, at)
+            sheet_actions.second_sheet(get_actor(), proposal, entries, at)
     except Refused as refused:
         return _page(community, proposal, typed, read, refused)
     return redirect(url_for("counter.sheet", place=place, code=code, entered=len(entries)), 303)

@@ -15,15 +15,15 @@ from micro_projects.community.places.models import Place
 from micro_projects.counter import queries, rules, ways
 from micro_projects.counter.blueprint import bp
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes.views import to_ballot
 from micro_projects.web.access import NOT_ALLOWED, allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.security import same_site
@@ -35,10 +35,10 @@ _SERVE = frozenset({"worker", "admin"})
 @allow("counter.serve")
 def start() -> Any:
     """To the counter of the community where somebody works; a choice where there are several."""
-    mine = communities(me())
+    mine = communities(get_actor())
     if len(mine) == 1:
         return redirect(url_for("counter.counter", place=mine[0].code), 303)
-    return render_template("counter/start.html", places=found(mine, NOT_ALLOWED))
+    return render_template("counter/start.html", places=require_found(mine, NOT_ALLOWED))
 
 
 def communities(who: Actor) -> list[Any]:
@@ -56,7 +56,7 @@ def counter(place: str) -> Any:
 
 def _asking(place: str, typed: str = "", **shown: Any) -> str:
     community = kept_by_me(place)
-    works = is_worker(me(), community.path)
+    works = is_worker(get_actor(), community.path)
     return render_template("counter/counter.html", place=community, typed=typed, works=works, **shown)
 
 
@@ -89,7 +89,7 @@ def _letter(place: str, typed: str) -> Any:
     try:
         letter = code_typing.letter(typed, request.remote_addr or "")
     except Refused as refused:
-        return _asking(place, extra=lines(refused)), refused.refusal.status
+        return _asking(place, extra=format_refusal_lines(refused)), refused.refusal.status
     return to_ballot(letter)
 
 
@@ -101,7 +101,7 @@ def _inside(path: str, community: Place) -> str:
         endpoint, args = current_app.url_map.bind("").match(path.partition("?")[0])
     except HTTPException:
         return url_for("counter.counter", place=place)
-    if endpoint == "proposals.proposal" and is_worker(me(), community.path):
+    if endpoint == "proposals.proposal" and is_worker(get_actor(), community.path):
         proposal = proposal_queries.by_code(args["code"])
         if proposal.state == "submitted" and proposal.place_id == community.id:
             return url_for("counter.sheet", place=place, code=proposal.code)
@@ -128,7 +128,7 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
         other_grids=households.other_grids(who.entry) if "done" in request.args else [],
         open=ways.open_to(community, who, now(), more="more" in request.args),
         most=queries.MOST,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         seconded=request.args.get("seconded", ""),
     )
     return page, refused.refusal.status if refused else 200
@@ -144,7 +144,7 @@ def second(place: str, code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        proposal_actions.second(me(), proposal, at, entry=who.entry)
+        proposal_actions.second(get_actor(), proposal, at, entry=who.entry)
 
     return handle_form(
         None,

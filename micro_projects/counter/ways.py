@@ -23,8 +23,8 @@ from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.voting.codes import queries as codes
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.context import me
-from micro_projects.web.optimistic_lock import SHOWN, mark
+from micro_projects.web.context import get_actor
+from micro_projects.web.optimistic_lock import SHOWN, hash_version
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Group:
 
 def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
     """Everything open in the community, for this resident; an administrator sees to account and roll alone."""
-    if not is_worker(me(), place.path):
+    if not is_worker(get_actor(), place.path):
         return _account(place, who, now)
     found = [
         _voting(place, who, now),
@@ -65,7 +65,7 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
     ]
     listed = queries.ASKED_FOR if more else queries.LISTED
     further = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
-    running = queries.notices(people.above(place.path), now, listed + 1)
+    running = queries.notices(people.list_ancestor_paths(place.path), now, listed + 1)
     found.append(
         Group(
             _("提异议"),
@@ -111,7 +111,7 @@ def _reported(place: Place, who: Hit) -> Iterator[Group]:
             url_for("neighbourhood.matter", code=one.code, resident=who.entry.code),
             f"{one.code} · {_(STATES[one.state])}",
         )
-        for one in matters.at_counter(who.entry.person_id, place.id, me().id)
+        for one in matters.at_counter(who.entry.person_id, place.id, get_actor().id)
     ]
     if ways:
         yield Group(_("反映过的事：看进展，说解决了没有"), ways)
@@ -151,7 +151,7 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
             Way(
                 _("附议：%(title)s", title=one.title),
                 url_for("counter.second", place=place.code, code=who.entry.code),
-                fields={"proposal": one.code, SHOWN: mark(one.version)},
+                fields={"proposal": one.code, SHOWN: hash_version(one.version)},
             )
             for one in there[: queries.LISTED]
             if one.author_id != who.entry.person_id
@@ -195,7 +195,7 @@ def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
     mend = Way(
         _("更正信息、移出名册"), url_for("people.roll_entry", place=place.code, code=who.entry.code, mend=1)
     )
-    if not may_help(me(), place.path, Ties(queries.offices(who.entry.person_id, now), place.path)):
+    if not may_help(get_actor(), place.path, Ties(queries.offices(who.entry.person_id, now), place.path)):
         why = _("这位居民有任职，请找管理员办理。")
         return [Group(_("账号和名册"), [mend]), Group(_("开通账号、重设密码"), [], why)]
     slip = url_for("people.print_slip", place=place.code, token=who.token)

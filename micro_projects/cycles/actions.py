@@ -49,7 +49,7 @@ def plan(by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: date
     require_sound(place, year, pack, dates, now)
     dropped = queries.find(place.code, year)
     if dropped is not None:
-        journal.move(dropped, MACHINE, "replan", by=by, at=now, year=year)
+        journal.apply_transition(dropped, MACHINE, "replan", by=by, at=now, year=year)
         dropped.pack_json = pack.frozen().decode()
         db.session.execute(delete(Phase).where(Phase.cycle_id == dropped.id))
         _date(dropped, dates)
@@ -68,7 +68,7 @@ def plan(by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: date
     db.session.flush()
     subject.cycle_id = cycle.id  # only now is there a row to point at
     _date(cycle, dates)
-    journal.write(by, "cycle.plan", cycle.ref, now, year=year)
+    journal.write_audit_entry(by, "cycle.plan", cycle.ref, now, year=year)
     return cycle
 
 
@@ -83,13 +83,13 @@ def _date(cycle: Cycle, dates: Dates) -> None:
 def decided(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
     """The council's motion on the cycle was declared (C1)."""
     cycle = queries.by_id(cycle_id)
-    journal.move(cycle, MACHINE, "carry" if carried else "drop", by=by, at=now)
+    journal.apply_transition(cycle, MACHINE, "carry" if carried else "drop", by=by, at=now)
 
 
 def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """The officer opens what the council moved (C1): the pack is frozen, hashed, and put on notice."""
     permit(by, "cycle.open", cycle.place_id, cycle.path)
-    journal.move(cycle, MACHINE, "open", by=by, at=now)
+    journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()
     calls.emit("cycle_opened", "cycle", cycle, by, now)
@@ -104,7 +104,7 @@ def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
     for phase in phases.values():
         phase.starts_at += timedelta(days=days)
         phase.ends_at = phase.ends_at and phase.ends_at + timedelta(days=days)
-    journal.write(by, "cycle.postpone", cycle.ref, now, days=days)
+    journal.write_audit_entry(by, "cycle.postpone", cycle.ref, now, days=days)
     calls.emit("cycle_postponed", "cycle", cycle, days, now)
 
 
@@ -112,5 +112,5 @@ def end_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Every proposal and project is final (C3): the clock ends the cycle."""
     permit(by, "cycle.end", cycle.place_id, cycle.path)
     require(not any(calls.emit("cycle_unfinished", "cycle", cycle.id)), rules.NOT_FINISHED)
-    journal.move(cycle, MACHINE, "end", by=by, at=now)
+    journal.apply_transition(cycle, MACHINE, "end", by=by, at=now)
     calls.emit("cycle_ended", "cycle", cycle, by, now)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from micro_projects.community.people.queries import above
+from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.people.rules import ROLES, first_day_unheld
 from micro_projects.community.places.naming import LEVELS
 from micro_projects.cycles import queries, rules
@@ -17,7 +17,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.desk import MOST, DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 APPOINT = N_("%(place)s现在没有人担任“%(role)s”：请登记续任或接任的人")
 AWAIT = N_("%(place)s现在没有人担任“%(role)s”：等管理员登记续任或接任的人")
@@ -75,7 +75,7 @@ def _gaps(rows: Sequence[Staffed], terms: Terms, today: date) -> list[Gap]:
     places = {row.path: row for row in rows}
     gaps: dict[tuple[str, str, date], Gap] = {}
     for community in (place for place in places.values() if place.has_cycle):
-        chain = above(community.path)
+        chain = list_ancestor_paths(community.path)
         usual = dict(zip(LEVELS, chain, strict=False))
         for role, level in rules.NEEDED.items():
             held = [row for path in chain for row in terms[path, role, None]]
@@ -115,7 +115,7 @@ def _administrator(actor: Actor, district: Staffed, terms: Terms, today: date) -
     day = _unheld(terms[district.path, "admin", None], today)
     if day is None:
         return
-    facts = _from(day) | {"place": district.name, "role": say(ROLES["admin"])}
+    facts = _from(day) | {"place": district.name, "role": build_message(ROLES["admin"])}
     if day == today:
         yield DeskItem(NONE_LEFT, "front.home", {}, None, facts, waits=True)
     elif "admin" in actor.roles_in(district.path):
@@ -128,7 +128,9 @@ def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) 
     """Each by name, for who can renew the term: nobody else acts for their firm."""
     for row in rows:
         if row.speaker_id and row.until_on and "admin" in actor.roles_in(row.path):
-            theirs = [one for path in above(row.path) for one in terms[path, row.role, row.speaker_id]]
+            theirs = [
+                one for path in list_ancestor_paths(row.path) for one in terms[path, row.role, row.speaker_id]
+            ]
             if _unheld(theirs, today) == row.until_on:
                 facts = _from(row.until_on) | {"place": row.name, "name": row.speaker}
                 yield DeskItem(
@@ -137,8 +139,8 @@ def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) 
 
 
 def _named(roles: Sequence[str]) -> Sentence:
-    first = say(ROLES[roles[0]])
-    return say(AND, one=first, other=_named(roles[1:])) if roles[1:] else first
+    first = build_message(ROLES[roles[0]])
+    return build_message(AND, one=first, other=_named(roles[1:])) if roles[1:] else first
 
 
 def _from(day: date) -> dict[str, Any]:

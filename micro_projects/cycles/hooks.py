@@ -20,7 +20,7 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
 from micro_projects.web.access import may
-from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 OPENING_MOTION = N_("同意按公布的实施细则和日程，启动%(year)d年度民生微实事。")
 
@@ -45,8 +45,8 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             c.ref,
             c.code,
-            say(N_("启动%(year)d年度民生微实事"), year=c.year),
-            say(OPENING_MOTION, year=c.year),
+            build_message(N_("启动%(year)d年度民生微实事"), year=c.year),
+            build_message(OPENING_MOTION, year=c.year),
             hashlib.sha256(c.pack_json.encode()).digest(),
         )
         for c in rows

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import MACHINE
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -47,13 +47,15 @@ class Phase(Base):
     ends_at: Mapped[datetime | None]
 
 
-only_steps("cycle", MACHINE)
+enforce_transitions("cycle", MACHINE)
 never_deleted("cycle")
-guard(
+add_check_trigger(
     "cycle_pack_frozen",
     "cycle",
     when="UPDATE",
     columns="pack_json, pack_hash",
     sqlite_if="OLD.pack_hash IS NOT NULL AND (NEW.pack_json <> OLD.pack_json OR NEW.pack_hash <> OLD.pack_hash)",
 )
-guard("phase_fixed", "phase", when="UPDATE", columns="starts_at", sqlite_if="NEW.starts_at < OLD.starts_at")
+add_check_trigger(
+    "phase_fixed", "phase", when="UPDATE", columns="starts_at", sqlite_if="NEW.starts_at < OLD.starts_at"
+)

@@ -11,21 +11,21 @@ from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, ca
 from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person, RoleHolding
-from micro_projects.community.people.queries import above
+from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.people.rules import WARNED
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import NEEDED, NO_CYCLE
 from micro_projects.db.expressions import in_or_below
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 def cycle(community: str, year: int) -> Cycle:
     """The cycle of a community's year; refused (404) when there is none."""
-    return found(find(community, year), NO_CYCLE)
+    return require_found(find(community, year), NO_CYCLE)
 
 
 def find(community: str, year: int) -> Cycle | None:
@@ -113,7 +113,7 @@ _before = built_once(_last_before)
 
 def before_code(code: str) -> Cycle | None:
     """The same, for a cycle's code: one statement."""
-    own = another(SubjectRow, "own")
+    own = get_alias(SubjectRow, "own")
     community, year = (
         select(own.place_id).where(own.kind == "cycle", own.code == code),
         code.rpartition("-")[2],
@@ -227,14 +227,14 @@ def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
 
     With them the administrators, and the terms of those speakers of firms of whom one ends soon.
     """
-    upper = sorted({one for path in paths for one in above(path)})
+    upper = sorted({one for path in paths for one in list_ancestor_paths(path)})
     return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today, today + WARNED))]
 
 
 @built_once
 def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date) -> Executable:
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
-    term, other = RoleHolding, another(RoleHolding, "ending")
+    term, other = RoleHolding, get_alias(RoleHolding, "ending")
     ending = select(other.person_id).where(other.until_on > today, other.until_on <= soon)
     speaks = term.role == "contractor"
     held = and_(

@@ -18,7 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SENTENCES = {
     "proposing-began": N_(
@@ -63,7 +63,7 @@ def tell(due: Due, now: datetime) -> None:
     until = queries.phases(cycle.id)["proposing"].ends_at
     assert until is not None
     place = db.session.get_one(Place, cycle.place_id)
-    sentence = say(SENTENCES[occasion], place=place.name, year=cycle.year, ends=until)
+    sentence = build_message(SENTENCES[occasion], place=place.name, year=cycle.year, ends=until)
     delivery.announce(
         place, cycle.ref, occasion, sentence, f"/c/{place.code}/{cycle.year}/proposals/new", until, now
     )

@@ -15,12 +15,12 @@ from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 room = bp
 """The blueprint's name in the first release."""
@@ -36,7 +36,7 @@ def plan(place: str) -> Any:
 
 def _own(place: str) -> Place:
     community = places.community(place)
-    require(may(me(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return community
 
 
@@ -76,10 +76,10 @@ def plan_post(place: str) -> Any:
         if not form.confirm.data:
             actions.require_sound(*planned, now())
             return _preview(form, community)
-        with act() as at:
-            actions.plan(me(), *planned, at)
+        with begin_write() as at:
+            actions.plan(get_actor(), *planned, at)
     except Refused as refused:
-        return _form(form, community, lines(refused)), refused.refusal.status
+        return _form(form, community, format_refusal_lines(refused)), refused.refusal.status
     return redirect(url_for("front.cycle", place=community.code, year=form.year.data), 303)
 
 
@@ -101,7 +101,7 @@ def opening(place: str, year: int) -> Any:
     """What opening will publish, for the officer."""
     community, cycle = places.community(place), queries.cycle(place, year)
     before = queries.before(community.id, year)
-    require(may(me(), "cycle.open", cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), "cycle.open", cycle.place_id, cycle.path), NOT_ALLOWED)
     return render_template(
         "cycles/open.html",
         form=OpenCycle(),
@@ -119,5 +119,5 @@ def open_cycle(place: str, year: int) -> Any:
     """Open it: the pack is frozen and goes on notice."""
     cycle = queries.cycle(place, year)
     with publish() as at:
-        actions.open_cycle(me(), cycle, at)
+        actions.open_cycle(get_actor(), cycle, at)
     return redirect(url_for("front.cycle", place=place, year=year), 303)

@@ -20,7 +20,7 @@ AT_ONCE = 50
 """Rows in one statement of SQLite's: beginning and ending one takes as long as a row."""
 
 
-def numbers(model: Any, count: int) -> Sequence[int]:
+def reserve_ids(model: Any, count: int) -> Sequence[int]:
     """The next `count` keys of a table, taken within an act."""
     table = cast(Table, model.__table__)
     if db.engine.dialect.name == "sqlite":
@@ -30,13 +30,13 @@ def numbers(model: Any, count: int) -> Sequence[int]:
     return db.session.scalars(taken, {"name": table.name, "count": count}).all()
 
 
-def stored(at: datetime) -> Any:
+def encode_instant(at: datetime) -> Any:
     """An instant as `put` takes it."""
     process = UtcDateTime().dialect_impl(db.engine.dialect).bind_processor(db.engine.dialect)
     return process(at) if process else at
 
 
-def put(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
+def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
     """Insert rows of these columns, in the order given; their values as the driver keeps them."""
     if not rows:
         return

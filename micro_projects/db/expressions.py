@@ -8,7 +8,7 @@ from typing import Any, cast
 from sqlalchemy import ColumnElement, and_, false, func, literal_column, or_
 
 
-def fixed(value: int | str) -> ColumnElement[Any]:
+def inline_literal(value: int | str) -> ColumnElement[Any]:
     """A number or a word of ours, written into the statement.
 
     Bound, and compared as in the condition of an `index_where`, it has SQLite plan the whole statement at every use.
@@ -21,7 +21,7 @@ def few_after(column: Any, since: Any) -> ColumnElement[bool]:
 
     Of a bound that it cannot see PostgreSQL expects a third of all rows, and reads them all; of a range, one in 200.
     """
-    return and_(column > since, column < fixed("9999-01-01"))
+    return and_(column > since, column < inline_literal("9999-01-01"))
 
 
 def starts_with(column: Any, value: Any) -> ColumnElement[bool]:

@@ -19,7 +19,7 @@ def index_where(name: str, condition: str, *columns: str) -> sa.Index:
     return sa.Index(name, *columns, sqlite_where=sa.text(condition), postgresql_where=sa.text(condition))
 
 
-def by_thousands(*columns: QueryableAttribute[Any]) -> None:
+def limit_column_statistics(*columns: QueryableAttribute[Any]) -> None:
     """Thousands of rows come with each new value of these: PostgreSQL is to list one value of them, not a hundred.
 
     What is not on a whole list it takes for absent, and joins row by row: half a minute for a round's turnout.

@@ -93,7 +93,7 @@ class Turn(NamedTuple):
     began: str
 
 
-def take_turn(connection: sa.Connection, shared: bool) -> None:
+def acquire_write_lock(connection: sa.Connection, shared: bool) -> None:
     """Wait for the one lock of all acts; the connection knows from now on what it is writing.
 
     Shared acts find rows by their keys: left to itself, the server would plan their statements anew for each value.

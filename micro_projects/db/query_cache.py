@@ -104,7 +104,7 @@ def _of(actor: Actor) -> dict[str, Any]:
     return values
 
 
-def another(model: type[M], part: str) -> type[M]:
+def get_alias(model: type[M], part: str) -> type[M]:
     """`aliased`, made once for each `part` that the table plays: making one takes as long as a small query.
 
     Two pieces of one statement that name the same part mean the same row.

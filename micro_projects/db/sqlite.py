@@ -143,7 +143,7 @@ def leaving(database: str) -> Iterator[None]:
         try:
             with _turn(database):
                 yield
-                atomic_file.keep(mark, b"moved\n", 0o644)
+                atomic_file.write_atomically(mark, b"moved\n", 0o644)
                 open_to_group(mark)
         except BaseException:
             mark.unlink(missing_ok=True)

@@ -23,7 +23,7 @@ MACHINES: dict[str, Machine] = {}
 """The transition table of each table with a state."""
 
 
-def guard(
+def add_check_trigger(
     name: str, table: str, *, when: str, sqlite_if: str, postgres_if: str | None = None, columns: str = ""
 ) -> None:
     """Refuse `when` (``UPDATE``, ``DELETE``, ``INSERT``) on `table` if the condition on NEW/OLD holds."""
@@ -55,24 +55,24 @@ def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres
 
 def append_only(table: str) -> None:
     """Rows of `table` are written once: no update, no delete (invariant 12)."""
-    guard(f"{table}_no_update", table, when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-    guard(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
+    add_check_trigger(f"{table}_no_update", table, when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+    add_check_trigger(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
 
 
 def never_deleted(table: str) -> None:
     """Rows of `table` stay."""
-    guard(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
+    add_check_trigger(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
 
 
-def only_steps(table: str, machine: Machine) -> None:
+def enforce_transitions(table: str, machine: Machine) -> None:
     """`table.state` moves along `machine` only, and starts at its start (invariant 1)."""
     MACHINES[table] = machine
     pairs = ", ".join(f"'{a}>{b}'" for a, b in machine.pairs())
-    guard(
+    add_check_trigger(
         f"{table}_steps",
         table,
         when="UPDATE",
         columns="state",
         sqlite_if=f"NEW.state <> OLD.state AND (OLD.state || '>' || NEW.state) NOT IN ({pairs})",
     )
-    guard(f"{table}_start", table, when="INSERT", sqlite_if=f"NEW.state <> '{machine.start}'")
+    add_check_trigger(f"{table}_start", table, when="INSERT", sqlite_if=f"NEW.state <> '{machine.start}'")

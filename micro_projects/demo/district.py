@@ -12,7 +12,7 @@ from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import Year
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 BEFORE = timedelta(days=400)
 """How long before the present the district is founded."""
@@ -31,7 +31,7 @@ def play(stage: Stage, present: datetime) -> None:
 def play_last_year(stage: Stage, present: datetime) -> None:
     """Lianhua's last year, from its plan to its account, before anybody else begins."""
     password = hash_password(stage.password)
-    with stage.app.app_context(), act() as at:
+    with stage.app.app_context(), begin_write() as at:
         found(at, password)
         for one in (GUIYUAN, MEILIN):
             found_another(one, at, password)

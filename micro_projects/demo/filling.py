@@ -21,7 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import Clock, KeptClock, ManualClock
 from micro_projects.ops.startup import SERVED
 from micro_projects.settings import Settings, WrongSetting
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     import httpx
@@ -77,7 +77,7 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
     app.extensions["vault"] = Vault.at(settings.keys)
     migrate()
     if settings.demo_password != snapshot.PASSWORD:
-        with act():
+        with begin_write():
             db.session.execute(update(Account).values(password_hash=hash_password(settings.demo_password)))
     mark.unlink()
     return True

@@ -147,7 +147,7 @@ def _offices(
     for login, role, place_code in offices:
         person = people_actions.add_person(CLOCK_ACTOR, named[login], now, in_full=True)
         db.session.add(Account(person_id=person.id, login=login, password_hash=password_hash, epoch=0))
-        people_actions.hold(
+        people_actions.add_role_holding(
             CLOCK_ACTOR, place_queries.place(place_code).id, person.id, role, since, None, now
         )
     db.session.flush()

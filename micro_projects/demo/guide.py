@@ -9,7 +9,7 @@ from flask import Blueprint, Flask, current_app, redirect, render_template, url_
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.sign_in.two_step_views import enter
 from micro_projects.demo import moving, positions
-from micro_projects.kernel.refusal import N_, Refusal, found
+from micro_projects.kernel.refusal import N_, Refusal, require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 
@@ -61,7 +61,7 @@ def guide() -> Any:
 def try_it(place: str) -> Any:
     """Become a resident of the community, at the page where there is something to do."""
     stand = _stand(place)
-    return enter(found(people.account(stand.visitor), NOT_HERE), stand.url)
+    return enter(require_found(people.account(stand.visitor), NOT_HERE), stand.url)
 
 
 @bp.post("/demo/<place>/next")
@@ -75,4 +75,4 @@ def go_on(place: str) -> Any:
 
 def _stand(place: str) -> positions.Stand:
     stands = positions.stands(current_app.extensions["settings"].home)
-    return found(next((one for one in stands if one.place == place), None), NOT_HERE)
+    return require_found(next((one for one in stands if one.place == place), None), NOT_HERE)

@@ -22,7 +22,7 @@ def codes(pdf: bytes) -> list[str]:
     fonts = [dict(_GLYPH.findall(stream)) for stream in streams if b"beginbfchar" in stream]
     lines = [_glyphs(line[1]) for stream in streams for line in _LINE.finditer(stream)]
     read = ("".join(_sign(font, glyph) for glyph in line) for line in lines for font in fonts)
-    return [line for line in read if base32.is_whole(base32.plain(line), LETTER_LENGTH)]
+    return [line for line in read if base32.is_valid_code(base32.normalize_code(line), LETTER_LENGTH)]
 
 
 def _unpacked(stream: bytes) -> bytes:

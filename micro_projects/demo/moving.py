@@ -21,7 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.clock import KeptClock
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
 PROGRESS, STUCK = "demo_progress", "demo_stuck"
@@ -39,7 +39,7 @@ def write_stands(app: Flask) -> None:
 
     found = [asdict(one) for one in stations.survey(app)]
     body = json.dumps(found, ensure_ascii=False).encode()
-    atomic_file.keep(app.extensions["settings"].home / STANDS, body, 0o644)
+    atomic_file.write_atomically(app.extensions["settings"].home / STANDS, body, 0o644)
 
 
 def played(home: Path) -> list[str] | None:
@@ -89,7 +89,7 @@ class Served(KeptClock):
 
     def set(self, at: datetime) -> None:
         """Move the time and, before anybody else acts, what was last seen."""
-        with self.app.app_context(), act():
+        with self.app.app_context(), begin_write():
             super().set(at)
             db.session.execute(update(Heartbeat).values(seen_at=self.now()))
 

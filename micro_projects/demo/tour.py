@@ -51,7 +51,7 @@ def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[
     """A founded application in `folder`, served on a free port of this machine, and the stage before it."""
     from micro_projects.app import create_app
     from micro_projects.community.people.actions import hash_password
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
     environment = {"MICRO_PROJECTS_HOME": str(folder), "MICRO_PROJECTS_DEMO": "1"}
     if database_url:
@@ -61,7 +61,7 @@ def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[
     password = hash_password(PASSWORD)
     with app.app_context():
         migrations.upgrade(db.engine)
-        with act() as now:
+        with begin_write() as now:
             found(now, password)
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     server = make_server("127.0.0.1", 0, app, threaded=True)

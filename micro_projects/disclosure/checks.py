@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.disclosing import part_hash
 from micro_projects.disclosure.log.models import (
     ContentPart,
@@ -36,7 +36,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical, lot
 from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.tlog import merkle
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 GATES, LOG, DISCLOSED = "2 gates", "10 log", "12 disclosed"
 Parts = dict[int, dict[str, ContentPart]]
@@ -117,7 +117,7 @@ def _let_go(kind: str) -> ColumnElement[bool]:
 
 def _voted_since(kind: str, act: str) -> ColumnElement[bool]:
     """That a vote before a `JournalEntry` had no notice of its own by then."""
-    vote = another(JournalEntry, "vote")
+    vote = get_alias(JournalEntry, "vote")
     told = told_in_full(kind, vote.subject_id).where(Notice.posted_at.between(vote.at, JournalEntry.at))
     before = (vote.subject_id == JournalEntry.subject_id) & (vote.id < JournalEntry.id)
     return exists().where(before, vote.act == act, ~told.exists()).correlate(JournalEntry)
@@ -215,7 +215,7 @@ def _sentence(entry: LogEntry) -> str | None:
         facts: Any = canonical.load(entry.sentence_facts.encode())
     except ValueError:
         return None
-    return fill(entry.sentence, facts, "zh")
+    return format_message(entry.sentence, facts, "zh")
 
 
 def canonical_parts(entry: LogEntry) -> Any:

@@ -20,9 +20,9 @@ from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing import succession as log_succession
 from micro_projects.disclosure.signing.queries import Head
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tlog import note
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @click.command()
@@ -48,12 +48,12 @@ def rotate(finish: bool) -> None:
     with log_keys.alone(folder):
         head = _head()
         if finish:
-            with act() as now:
+            with begin_write() as now:
                 ended = actions.end_key(CLOCK_ACTOR, log_queries.by_id(head.id), now)
             log_keys.destroy(folder, head.code, ended.number)
             click.echo(f"key {ended.number} of {head.code} signs no more")
             return
-        with act() as now:
+        with begin_write() as now:
             key = actions.add_key(
                 CLOCK_ACTOR,
                 log_queries.by_id(head.id),
@@ -73,7 +73,7 @@ def succeed(why: str | None) -> None:
         raise click.UsageError("say --lost-key or --restored")
     folder, address = _owned(), current_app.extensions["settings"].base_url
     begin = log_succession.after_loss if why == "lost_key" else log_succession.after_restore
-    begun = found(begin(folder, address), refusals.NOTHING_LOST)
+    begun = require_found(begin(folder, address), refusals.NOTHING_LOST)
     click.echo(f"the log goes on as {begun.code}; its key is made when it is first signed")
 
 
@@ -87,7 +87,7 @@ def witness() -> None:
 @click.argument("title")
 def add_witness(line: str, title: str) -> None:
     """Name a witness: LINE is the key line they gave (name+id+key), TITLE who they are, in Chinese."""
-    with act() as now:
+    with begin_write() as now:
         named = actions.name_witness(CLOCK_ACTOR, line.strip(), title.strip(), now)
     click.echo(f"{named.name} is a witness")
 
@@ -113,7 +113,7 @@ def ask_witness(address: str) -> None:
 
 
 def _head() -> Head:
-    return found(log_queries.head(), refusals.NO_LOG_YET)
+    return require_found(log_queries.head(), refusals.NO_LOG_YET)
 
 
 def _owned() -> Path:

@@ -20,7 +20,14 @@ from wtforms import (
 from wtforms.validators import Optional
 
 from micro_projects.community.files.forms import AltField, PhotoField
-from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+    to_half_width,
+)
 
 LONGEST = 5000
 
@@ -65,7 +72,7 @@ class Enter(Object):
     phone = TelField(_l("提出人电话"), [at_most(20)], render_kw={"autocomplete": "off"})
     channel = RadioField(
         _l("怎样提出的"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice("counter", _l("在窗口当面提出")), SelectChoice("letter", _l("写信投进意见箱"))],
     )
     box_on = DateField(
@@ -85,10 +92,10 @@ class Enter(Object):
 class Decide(Form):
     """How an objection ends, with the answer."""
 
-    outcome = RadioField(_l("认定结果"), [chosen(_l("请选择认定结果。"))])
+    outcome = RadioField(_l("认定结果"), [require_choice(_l("请选择认定结果。"))])
     answer = TextAreaField(
         _l("答复"),
-        [required(_l("请写答复。")), at_most(LONGEST), public],
+        [required(_l("请写答复。")), at_most(LONGEST), reject_personal_numbers],
         description=_l("写明事实、依据和理由。答复全文公开，不要写提出人的姓名、电话和住址。"),
     )
     submit = SubmitField(_l("公开这份答复"))
@@ -120,8 +127,8 @@ class ReportPosted(Form):
 class TellDown(Form):
     """Which sheet is gone or damaged."""
 
-    sheet = RadioField(_l("张贴位置"), [chosen(_l("请选择是哪一处的。"))])
-    what = RadioField(_l("问题类型"), [chosen(_l("请选择不见了，还是看不清。"))])
+    sheet = RadioField(_l("张贴位置"), [require_choice(_l("请选择是哪一处的。"))])
+    what = RadioField(_l("问题类型"), [require_choice(_l("请选择不见了，还是看不清。"))])
     submit = SubmitField(_l("告诉社区工作者"))
 
 
@@ -133,6 +140,6 @@ class EnterNumber(Form):
         [required(_l("请填写公开号码。")), at_most(64)],
         description=_l("照约定的来源逐位录入，开头的 0 也要录。"),
         render_kw={"inputmode": "numeric", "autocomplete": "off"},
-        filters=[narrow],
+        filters=[to_half_width],
     )
     submit = SubmitField(_l("录入号码"))

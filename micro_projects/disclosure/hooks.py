@@ -23,7 +23,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(pool)s，任何名册内居民都可以提出异议。")
 
@@ -37,7 +37,7 @@ def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None 
         "C1",
         cycle.subject,
         [cycle.ref],
-        say(PACK, year=cycle.year, pool=Money(cycle.pack.pool)),
+        build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool)),
         now,
         facts={
             "cycle": cycle.code,
@@ -46,7 +46,7 @@ def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None 
             "phases": standing.phases_of(cycle),
             "roll": people.roll_size(cycle.place_id),
             "year": cycle.year,
-            **({"correction": own_parts.said(answer)} if answer else {}),
+            **({"correction": own_parts.mark_user_text(answer)} if answer else {}),
         },
         supersedes=supersedes,
         reason_code="fact" if supersedes else None,

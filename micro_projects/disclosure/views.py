@@ -28,12 +28,12 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/notices/<code>")
@@ -73,7 +73,7 @@ def notice(code: str) -> Any:
         down_words=down_rules.WHAT,
         siblings=page_queries.siblings(posted.notice),
         sheets=posted.sheets(disclosed),
-        works=may(me_or_none(), "notice.report_posted", posted.notice.place_id, posted.notice.path),
+        works=may(get_actor_or_none(), "notice.report_posted", posted.notice.place_id, posted.notice.path),
         at=at,
     )
 
@@ -104,7 +104,7 @@ def of_place(place: str) -> Any:
     """A place's notices: those open to objections first."""
     found = places.place(place)
     rank, _, number = paging.after().partition("-")
-    last = whole(number)
+    last = parse_integer(number)
     after = (int(rank), last) if rank in ("0", "1") and last is not None else None
     rows = page_queries.listed(found.path, now(), after, paging.SIZE + 1)
     page = paging.page(rows, lambda row: f"{row.rank}-{row.notice.id}")
@@ -128,7 +128,7 @@ def report(code: str) -> Any:
 
     def do(at: datetime) -> None:
         file_id = _kept(form, one, at)
-        actions.report_posted(me(), one, form.board.data, file_id, at)
+        actions.report_posted(get_actor(), one, form.board.data, file_id, at)
 
     return handle_form(
         form,
@@ -145,12 +145,14 @@ def _kept(form: ReportPosted, one: Any, at: Any) -> int | None:
         return None
     entry = queries.entry_of(one)
     ref = Subject(entry.subject_kind or "", entry.subject_id or 0)
-    return file_actions.keep(me(), prepared, ref, one.place_id, one.path, form.photo_alt.data, at).id
+    return file_actions.attach_file(
+        get_actor(), prepared, ref, one.place_id, one.path, form.photo_alt.data, at
+    ).id
 
 
 def _report_page(one: Any, form: ReportPosted, refused: Refused | None = None) -> str:
-    require(may(me(), "notice.report_posted", one.place_id, one.path), NOT_ALLOWED)
-    extra = lines(refused)
+    require(may(get_actor(), "notice.report_posted", one.place_id, one.path), NOT_ALLOWED)
+    extra = format_refusal_lines(refused)
     return render_template(
         "disclosure/report.html",
         notice=one,
@@ -170,6 +172,6 @@ def _report_page(one: Any, form: ReportPosted, refused: Refused | None = None) -
 def letter_box(code: str) -> Any:
     """The letter box was emptied after the last day."""
     one = queries.notice(code)
-    with act() as at:
-        actions.confirm_letter_box(me(), one, at)
+    with begin_write() as at:
+        actions.confirm_letter_box(get_actor(), one, at)
     return redirect(url_for("notices.notice", code=code), 303)

@@ -15,7 +15,7 @@ from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import checks as ending_checks
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project.closing import SETTLED
@@ -73,7 +73,9 @@ def _moved() -> defaultdict[int, defaultdict[str, int]]:
         select(Posting.subject_id, Posting.act, debit.kind, func.sum(Posting.amount))
         .join(debit, debit.id == Posting.debit_id)
         .join(Project, Project.id == Posting.subject_id)
-        .where(or_(Posting.act.not_in(("contract", "reverse")), debit.kind == "contracted"), stands())
+        .where(
+            or_(Posting.act.not_in(("contract", "reverse")), debit.kind == "contracted"), is_not_reversed()
+        )
         .group_by(Posting.subject_id, Posting.act, debit.kind)
     )
     found: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))

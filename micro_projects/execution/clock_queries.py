@@ -10,7 +10,7 @@ from sqlalchemy import Select, Text, cast, exists, or_, select
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.journal.waiting import Day, Moment
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.contracts.models import Contract, Variation
@@ -51,7 +51,7 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
     kept = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
     query = select(Project.id, Project.retention_until).join(LedgerAccount, kept)
     over = (Project.retention_until <= today) & Project.state.not_in(BEING_ACCEPTED)
-    return query.where(LedgerAccount.balance > fixed(0), over, ~told)
+    return query.where(LedgerAccount.balance > inline_literal(0), over, ~told)
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:

@@ -48,7 +48,7 @@ from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals.proposal.life import ANSWERS_NOW
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web import context
-from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
@@ -115,7 +115,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)
     elif kind == "E3" and project.state == "settling" and not waiting.is_open(project, "settle"):
-        waiting.begin(project, "settle", "finance", now)  # it rested while the corrected notice hung
+        waiting.open_task(project, "settle", "finance", now)  # it rested while the corrected notice hung
     elif kind == "E6":
         variation_actions.variation_stands(project, by, now)
     elif kind == "E7":
@@ -168,8 +168,8 @@ def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             p.ref,
             p.code,
-            say(N_("项目“%(title)s”的变更"), title=p.title),
-            say(
+            build_message(N_("项目“%(title)s”的变更"), title=p.title),
+            build_message(
                 N_(
                     "同意项目“%(title)s”第%(number)d号变更：金额变化%(amount)s，工期变化%(days)d天。理由：%(reason)s"
                 ),
@@ -205,7 +205,7 @@ def _side(made: Termination) -> Sentence | str:
     """Where the council reads the firm's side; what comes late changes nothing of a motion that was called."""
     if made.hear_until is None:
         return ""
-    return say(SIDE if made.heard_at and made.heard_at <= made.hear_until else SILENT)
+    return build_message(SIDE if made.heard_at and made.heard_at <= made.hear_until else SILENT)
 
 
 def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -216,8 +216,8 @@ def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             p.ref,
             p.code,
-            say(N_("终止项目“%(title)s”"), title=p.title),
-            say(TERMINATE[t.fault], title=p.title, side=_side(t), reason=t.reason_told),
+            build_message(N_("终止项目“%(title)s”"), title=p.title),
+            build_message(TERMINATE[t.fault], title=p.title, side=_side(t), reason=t.reason_told),
             until=until.get(p.id),
         )
         for p, t in asked

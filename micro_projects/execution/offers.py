@@ -20,7 +20,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
-from micro_projects.execution.project.page_queries import MilestoneLine, Whole
+from micro_projects.execution.project.page_queries import MilestoneLine, ProjectPage
 from micro_projects.execution.project.rules import RUNNING
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import may
@@ -44,7 +44,7 @@ class Offer:
 class Seen:
     """What the page has read, so that an offer costs no statement of its own."""
 
-    whole: Whole
+    whole: ProjectPage
     milestones: list[MilestoneLine]
     payments: list[PaymentRequest]
     """Those that wait for somebody."""

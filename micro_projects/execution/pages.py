@@ -28,10 +28,10 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 FEW = 5
 """Milestones drawn on the page itself; all of them are on the plan's."""
@@ -39,8 +39,8 @@ FEW = 5
 
 def project_page(code: str, now: datetime) -> dict[str, Any]:
     """All that the page shows: five statements, one more for what somebody may do, and oversight's one."""
-    actor, today = me_or_none(), now.astimezone(ZONE).date()
-    whole = page_queries.whole(code, actor.id if actor else 0, brief=True)
+    actor, today = get_actor_or_none(), now.astimezone(ZONE).date()
+    whole = page_queries.load_project_page(code, actor.id if actor else 0, brief=True)
     project, contract = whole.project, whole.contract
     held = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
@@ -94,7 +94,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
 
 
 def _tied(
-    whole: page_queries.Whole, payments: list[PaymentRequest], person_id: int, now: datetime
+    whole: page_queries.ProjectPage, payments: list[PaymentRequest], person_id: int, now: datetime
 ) -> frozenset[int]:
     """Those to a replaced or a mending firm that somebody is tied to."""
     running = whole.contract.id if whole.contract and not whole.contract.ended_at else None
@@ -104,7 +104,7 @@ def _tied(
     return tied | payment_queries.tied_to(person_id, replaced) if replaced else tied
 
 
-def _costing(whole: page_queries.Whole, now: datetime) -> tuple[int, Money] | None:
+def _costing(whole: page_queries.ProjectPage, now: datetime) -> tuple[int, Money] | None:
     """Days late and what they cost so far, while the work goes on; None when it is in time or was waived."""
     contract = whole.contract
     if contract is None or whole.project.state not in ("contracted", "executing"):
@@ -116,7 +116,7 @@ def _costing(whole: page_queries.Whole, now: datetime) -> tuple[int, Money] | No
     return (days, cost) if cost else None
 
 
-def _sentence(whole: page_queries.Whole, done: int) -> str:
+def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
     """How much, by whom, how far, until when."""
     project, contract = whole.project, whole.contract
     firm = whole.contractor.name if whole.contractor else ""
@@ -159,7 +159,7 @@ def _sentence(whole: page_queries.Whole, done: int) -> str:
     return str(words)
 
 
-def _ended(whole: page_queries.Whole, firm: str) -> str:
+def _ended(whole: page_queries.ProjectPage, firm: str) -> str:
     """What a terminated project cost: an advance that is owed back bought nothing."""
     if not (whole.contract and firm):
         return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=whole.back))
@@ -172,14 +172,14 @@ def _ended(whole: page_queries.Whole, firm: str) -> str:
     return str(_("由%(firm)s做了一部分就终止了，花了%(sum)s。", firm=firm, sum=spent))
 
 
-def _owed_back(whole: page_queries.Whole) -> Money:
+def _owed_back(whole: page_queries.ProjectPage) -> Money:
     """Advances that no work earned and that are not back yet: of replaced firms, and of the last one."""
     ending = whole.termination
     last = ending.reclaim if ending and ending.reclaimed_at is None else None
     return whole.owed + (last or ZERO)
 
 
-def _flow(whole: page_queries.Whole) -> dict[str, Any]:
+def _flow(whole: page_queries.ProjectPage) -> dict[str, Any]:
     """Whose money, resolved (and added) → contracted → paid; what went back: the sums add up to the fen."""
     balances, contracted, others, added = (
         whole.balances,
@@ -215,14 +215,14 @@ def _flow(whole: page_queries.Whole) -> dict[str, Any]:
 def wait_shown(wait: Wait, now: datetime) -> dict[str, Any]:
     """What is waited for, as people read it."""
     return {
-        "what": fill(_(rules.WAITS[wait.what]), {"title": wait.title}, language()),
+        "what": format_message(_(rules.WAITS[wait.what]), {"title": wait.title}, language()),
         "holder": _(rules.HOLDERS[rules.held_by(wait.what, wait.holder)]),
         "due_at": wait.due_at,
         "late": wait.due_at is not None and wait.due_at <= now and wait.what not in ASKS,
     }
 
 
-def course(whole: page_queries.Whole) -> list[dict[str, Any]]:
+def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
     """The seven steps of every project, with when each was taken: for the plan's page."""
     project, contract, acceptance = whole.project, whole.contract, whole.acceptance
     opened = whole.procurement.opened_at if whole.procurement else None

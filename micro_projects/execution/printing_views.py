@@ -11,7 +11,7 @@ from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.project import page_queries, queries
-from micro_projects.execution.project.page_queries import Whole
+from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO
@@ -26,23 +26,23 @@ from micro_projects.web.pdf.documents import Data, Document
 @allow("project.read")
 def contract_pdf(code: str) -> Any:
     """The contract's summary: what, how much, by whom, until when; nobody's private data."""
-    return documents.printed(lambda: _contract(page_queries.whole(code)), f"{code}-contract")
+    return documents.send_pdf(lambda: _contract(page_queries.load_project_page(code)), f"{code}-contract")
 
 
 @bp.get("/projects/<code>/acceptance.pdf")
 @allow("project.read")
 def acceptance_pdf(code: str) -> Any:
     """The acceptance's check-list, to be filled in on the spot."""
-    return documents.printed(lambda: _acceptance(page_queries.whole(code)), f"{code}-acceptance")
+    return documents.send_pdf(lambda: _acceptance(page_queries.load_project_page(code)), f"{code}-acceptance")
 
 
-def _in_force(whole: Whole) -> Contract:
+def _in_force(whole: ProjectPage) -> Contract:
     require(whole.contract is not None, NO_SUCH_PART)
     assert whole.contract is not None
     return whole.contract
 
 
-def _head(whole: Whole) -> list[tuple[Any, Any]]:
+def _head(whole: ProjectPage) -> list[tuple[Any, Any]]:
     return [
         (_("项目"), f"{whole.project.code} {whole.project.title}"),
         (_("地点"), whole.project.location),
@@ -50,7 +50,7 @@ def _head(whole: Whole) -> list[tuple[Any, Any]]:
     ]
 
 
-def _contract(whole: Whole) -> Document:
+def _contract(whole: ProjectPage) -> Document:
     contract, project = _in_force(whole), whole.project
     parts = queries.milestones(contract.id)
     columns = [
@@ -126,7 +126,7 @@ def _varied(contract: Contract) -> list[Data]:
     return [documents.table(_("已生效的变更"), columns, rows)]
 
 
-def _acceptance(whole: Whole) -> Document:
+def _acceptance(whole: ProjectPage) -> Document:
     contract, project = _in_force(whole), whole.project
     titles = [m.title for m in queries.milestones(contract.id)]
     items = [_(look.text) for look in acceptance_rules.listed(project.kind, titles)]
@@ -151,7 +151,7 @@ def _acceptance(whole: Whole) -> Document:
     return Document(_("验收清单"), whole.place_name, project.code, _at(whole, contract), pieces)
 
 
-def _at(whole: Whole, contract: Contract) -> datetime:
+def _at(whole: ProjectPage, contract: Contract) -> datetime:
     if whole.acceptance:
         return whole.acceptance.requested_at
     return midnight(contract.signed_on, ZONE)

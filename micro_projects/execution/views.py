@@ -30,7 +30,7 @@ def project(code: str) -> Any:
 @allow("project.read")
 def postings(code: str) -> Any:
     """Every posting about a project, oldest first."""
-    whole = page_queries.whole(code)
+    whole = page_queries.load_project_page(code)
     return render_template(
         "execution/postings.html",
         whole=whole,

@@ -30,11 +30,11 @@ from micro_projects.founding import queries, rules
 from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.kernel.refusal import found as there
+from micro_projects.kernel.refusal import require_found as there
 from micro_projects.web.access import permit
 from micro_projects.web.context import now as time_now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 YEARS = 3
 """How many years the first edition of the calendar covers, from this one on."""
@@ -58,11 +58,13 @@ def found(plan: Plan, now: datetime) -> Founded:
     begin_calendar(range(year, year + YEARS), now)
     known = _People(CLOCK_ACTOR, plan, now)
     administrator = known.id_of(first.who)
-    people_actions.hold(CLOCK_ACTOR, district.id, administrator, "admin", first.from_on, first.until_on, now)
+    people_actions.add_role_holding(
+        CLOCK_ACTOR, district.id, administrator, "admin", first.from_on, first.until_on, now
+    )
     db.session.flush()
     begin_disclosing(district, now)
     by = there(people.actor(administrator, now), rules.NO_ADMINISTRATOR)
-    journal.write(by, "founding.found", None, now, place=district.id)
+    journal.write_audit_entry(by, "founding.found", None, now, place=district.id)
     with many():
         _appoint(by, (one for one in plan.offices if one is not first), made, known, now)
         _seat(by, plan.members, made, known, now)
@@ -92,7 +94,7 @@ def add_in_turns(plan: Plan, write: Callable[[Plan, datetime], None]) -> None:
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     require(plan.changes, rules.NOTHING_NEW)
     for part in plan.in_turns():
-        with act() as now:
+        with begin_write() as now:
             write(part, now)
 
 
@@ -114,7 +116,9 @@ def add_for(by: Actor, plan: Plan, now: datetime) -> None:
         place.address, place.phone = one.address or place.address, one.phone or place.phone
     known = _People(by, plan, now)
     mended = [one.code for one in plan.contacts]
-    journal.write(by, "founding.add", None, now, place=district.id, places=len(plan.places), contacts=mended)
+    journal.write_audit_entry(
+        by, "founding.add", None, now, place=district.id, places=len(plan.places), contacts=mended
+    )
     with many():
         _appoint(by, plan.offices, made, known, now)
         _seat(by, plan.members, made, known, now)
@@ -168,7 +172,9 @@ class _People:
         self.by, self.now = by, now
         every = list(plan.humans())
         self._ids = {
-            who.same: person for who, person in zip(every, identity.recognised(every), strict=True) if person
+            who.same: person
+            for who, person in zip(every, identity.match_people(every), strict=True)
+            if person
         }
         self._rows: dict[int, Person] = {}
         """Held here, so that the session need not read them again for each disclosure."""
@@ -193,7 +199,9 @@ def _appoint(
 ) -> None:
     for one in offices:
         person = known.id_of(one.who)
-        people_actions.hold(by, where[one.place].id, person, one.role, one.from_on, one.until_on, now)
+        people_actions.add_role_holding(
+            by, where[one.place].id, person, one.role, one.from_on, one.until_on, now
+        )
 
 
 def _seat(by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _People, now: datetime) -> None:

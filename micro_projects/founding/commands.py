@@ -27,7 +27,7 @@ from micro_projects.tables import LARGEST, read_workbook
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import TOLD, told_in
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @click.command("found")
@@ -89,7 +89,7 @@ def _show(plan: Plan, there: int) -> None:
 
 def _found(plan: Plan) -> None:
     first, rest = plan.begun(now().astimezone(ZONE).date())
-    with act() as at:
+    with begin_write() as at:
         made = actions.found(first, at)
         drawn = codes.draw([made.administrator])
         codes.put_in_force(CLOCK_ACTOR, made.district.id, drawn, at)

@@ -15,7 +15,7 @@ from wtforms import (
 )
 from wtforms.validators import InputRequired, NumberRange, Optional
 
-from micro_projects.web.forms import FileOrRows, Form, at_most, narrow, pasted_rows, required
+from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, required, to_half_width
 
 
 class Open(Form):
@@ -43,7 +43,7 @@ class Bring(Form):
         _l("没有写任期的人，任期是"),
         [Optional(), at_most(40)],
         description=_l("例如：2027.1.1-2029.12.31。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     token = HiddenField()
     submit = SubmitField(_l("预览将要建立的内容"))

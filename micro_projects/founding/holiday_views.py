@@ -22,11 +22,18 @@ from micro_projects.founding.blueprint import bp
 from micro_projects.founding.forms import CalendarFile, Holidays
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.import_feedback import Asked, Shown, asked, fault, shown, told
+from micro_projects.web.import_feedback import (
+    ColumnQuestions,
+    ImportPreview,
+    build_column_questions,
+    build_preview,
+    fault,
+    read_column_choices,
+)
 from micro_projects.web.preview import SEEN, Unseen, publish
 
 MOST_FAULTS = 100
@@ -46,7 +53,7 @@ def _choosing(
     table: CalendarFile | None = None,
     faults: Sequence[str] = (),
     extra: Sequence[str] = (),
-    asked: Asked | None = None,
+    asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
     this_year = now().astimezone(ZONE).year
@@ -86,7 +93,7 @@ def bring_holidays() -> Any:
         typed = [("year", str(form.year.data)), ("text", form.text.data)]
         return _taken_over(days, True, typed, partly=[form.year.data - 1])
     except Refused as refused:
-        extra = [] if form.errors else lines(refused)
+        extra = [] if form.errors else format_refusal_lines(refused)
         return _choosing(notice=form, extra=extra), refused.refusal.status
 
 
@@ -94,23 +101,23 @@ def bring_holidays() -> Any:
 @allow("places.import_calendar")
 def bring_calendar() -> Any:
     """A table: the days it names change, others stay, unless it is said to hold whole years."""
-    form, said, whole = CalendarFile(), told(CALENDAR), "whole" in request.form
+    form, said, whole = CalendarFile(), read_column_choices(CALENDAR), "whole" in request.form
     if "token" not in request.form and not form.validate():
         return _choosing(table=form), 422
-    data, token = pending_files.brought(form.file, _KEPT)
+    data, token = pending_files.read_upload(form.file, _KEPT)
     try:
         read = tables.read(tables.read_workbook(data), CALENDAR, said)
         days, faults = calendar_file.read(read.rows)
         faults = sorted([*read.faults, *faults], key=lambda one: one.line)
-        brought = shown(read, CALENDAR, said)
+        brought = build_preview(read, CALENDAR, said)
         if faults:
             return _choosing(faults=[fault(one) for one in faults], asked=brought.asked, token=token), 422
         fields = [("token", token), *([("whole", "1")] if whole else [])]
         done = _taken_over(days, whole, fields, brought)
     except Refused as refused:
-        form.file.errors = lines(refused)
+        form.file.errors = format_refusal_lines(refused)
         return _choosing(
-            table=form, asked=asked(CALENDAR, refused, said), token=token
+            table=form, asked=build_column_questions(CALENDAR, refused, said), token=token
         ), refused.refusal.status
     if not isinstance(done, str):
         pending_files.drop(token)
@@ -121,7 +128,7 @@ def _taken_over(
     days: Sequence[Day],
     whole: bool,
     fields: Sequence[tuple[str, str]],
-    brought: Shown | None = None,
+    brought: ImportPreview | None = None,
     partly: Sequence[int] = (),
 ) -> Any:
     """A new edition of the calendar, once it was shown what it changes. `fields` bring the same days again.
@@ -132,7 +139,7 @@ def _taken_over(
     changes = calendar_file.laid_over(days, standing, whole_years=whole, partly=partly)
     try:
         with publish() as at:
-            actions.bring_holidays(me(), changes.days, at)
+            actions.bring_holidays(get_actor(), changes.days, at)
     except Unseen as unseen:
         left = [] if whole else calendar_file.laid_over(days, standing, whole_years=True).gone
         return render_template(

@@ -6,7 +6,7 @@ import re
 from collections.abc import Container
 
 from micro_projects.community.places.naming import bare, usual
-from micro_projects.kernel.text import narrowed
+from micro_projects.kernel.text import normalize_width
 
 _ENGLISH = {
     "district": "%s District",
@@ -50,5 +50,5 @@ def english(level: str, name: str) -> str:
     own = bare(level, name)
     number = re.search(r"\d+", own) or re.search(r"\d+", usual(level, own))
     if level == "grid" and number:
-        return _ENGLISH[level] % narrowed(number[0])
+        return _ENGLISH[level] % normalize_width(number[0])
     return _ENGLISH[level] % "".join(_syllables(own)).capitalize()

@@ -12,11 +12,11 @@ from flask_babel import gettext as _
 
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.rules import WINDOW, wait
+from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.founding import rules
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.transactions import counting
+from micro_projects.web.transactions import begin_attempt
 
 _FILE = "founding_code"
 _OPENED = "founding"
@@ -24,7 +24,7 @@ _OPENED = "founding"
 
 def new_code() -> str:
     """A fresh code, in groups for reading; an earlier one serves no more."""
-    code = base32.drawn(rules.LENGTH)
+    code = base32.generate_code(rules.LENGTH)
     path = current_app.extensions["settings"].common / _FILE
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with os.fdopen(descriptor, "w", encoding="utf-8") as file:
@@ -41,14 +41,14 @@ def invitation(address: str) -> str:
 
 def typed(code: str, address: str) -> None:
     """Open the page for this browser; refused, and counted, when it is another code."""
-    plain = base32.plain(code)
-    require(base32.is_whole(plain, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
+    plain = base32.normalize_code(code)
+    require(base32.is_valid_code(plain, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
     if not hmac.compare_digest(_hash(plain), _kept()):
         key = people.vault().index("founding", address)
-        with counting() as at:
+        with begin_attempt() as at:
             minutes = _wait(key, at)
             require(minutes == 0, rules.WAIT, minutes=minutes)
-            people_actions.note_tries([key], at)
+            people_actions.record_attempts([key], at)
         raise Refused(rules.UNKNOWN_CODE)
     session[_OPENED] = _kept()
 
@@ -66,7 +66,7 @@ def close() -> None:
 
 
 def _wait(key: bytes, at: datetime) -> int:
-    return wait(people.attempts([key], at - WINDOW), at)
+    return compute_wait_minutes(people.attempts([key], at - WINDOW), at)
 
 
 def _hash(code: str) -> str:

@@ -106,7 +106,7 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     A row changes no term, and without a first day renews none that has ended: it is left out, and named.
     """
     every = list(plan.humans())
-    known = {who.same: one for who, one in zip(every, identity.recognised(every), strict=True) if one}
+    known = {who.same: one for who, one in zip(every, identity.match_people(every), strict=True) if one}
     if not known:
         return plan, 0
     ids = {key: place.id for key, place in places.by_names().items()}
@@ -169,7 +169,7 @@ def _find_role_conflicts(plan: Plan, there: Mapping[Key, Place]) -> list[Conflic
 
     new = {assign(one.who, one.role, one.place, one.from_on, one.until_on): None for one in plan.offices}
     every = list(plan.humans())
-    known = {one: who for who, one in zip(every, identity.recognised(every), strict=True) if one}
+    known = {one: who for who, one in zip(every, identity.match_people(every), strict=True) if one}
     keys = {place.id: key for key, place in there.items()}
     held = [
         assign(known[row.person_id], row.role, keys[row.place_id], row.from_on, row.until_on)

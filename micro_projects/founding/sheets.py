@@ -10,7 +10,7 @@ from micro_projects.founding.plan import Line, Remark
 from micro_projects.founding.rules import NOT_FILLED
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Read, Sheet, Table, Workbook, kinds, read
-from micro_projects.tables.columns import plain
+from micro_projects.tables.columns import normalize_heading
 
 PLACES = Table(
     (
@@ -138,7 +138,7 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
         lists.append(Listed(at, name, lines))
         unread += lines.unread
         own: dict[str, str] = {}
-        if name == "places" and _NAME in map(plain, lines.unread):
+        if name == "places" and _NAME in map(normalize_heading, lines.unread):
             own = {"address": "", "phone": ""}  # a community's are public; these may be somebody's own
             left_out.append(Remark(at, 0, OF_PEOPLE))
         found[name] += [Line(at, row.line, {**row.cells, **own}) for row in lines.rows]
@@ -173,7 +173,7 @@ def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | 
     for name, (_, table) in LISTS.items():
         said = {h: key for h, key in told.items() if key in ("", *table.by_key)}
         if name == "places":  # "not read" is what the form has chosen: the rows are of people all the same
-            said = {h: key for h, key in said.items() if key or plain(h) != _NAME}
+            said = {h: key for h, key in said.items() if key or normalize_heading(h) != _NAME}
         try:
             return name, read(book, table, said)
         except Refused as refused:

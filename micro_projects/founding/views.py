@@ -23,12 +23,17 @@ from micro_projects.founding.sheets import COLUMNS, LISTS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables import read_workbook
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.import_feedback import Asked, asked, shown, told
-from micro_projects.web.transactions import act
+from micro_projects.web.import_feedback import (
+    ColumnQuestions,
+    build_column_questions,
+    build_preview,
+    read_column_choices,
+)
+from micro_projects.web.transactions import begin_write
 
 _KEPT = "founding"
 _ENTRANCES = frozenset({"front.home", "front.help_page", "people.sign_in", "notices.logs"})
@@ -65,7 +70,7 @@ def open_start() -> Any:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
         opening.typed(form.code.data, request.remote_addr or "")
     except Refused as refused:
-        form.code.errors = form.code.errors or lines(refused)
+        form.code.errors = form.code.errors or format_refusal_lines(refused)
         return render_template("founding/open.html", form=form), refused.refusal.status
     return redirect(url_for("founding.start"), 303)
 
@@ -107,18 +112,18 @@ def found() -> Any:
     """Found the district, and let its administrator in."""
     _require_open()
     form = Found()
-    data = pending_files.take(form.token.data or "", _KEPT).encode("latin-1")
+    data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
     options = {"district": form.district.data or "", "term": form.term.data or ""}
-    said = told(COLUMNS)
+    said = read_column_choices(COLUMNS)
     plan, _there = queries.planned(read_workbook(data), now(), told=said, **options)
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
         new_hash = people_actions.hash_if_strong(form.password.data)
         first, rest = plan.begun(now().astimezone(ZONE).date())
-        with act() as at:
+        with begin_write() as at:
             account = actions.found_with_account(first, form.login.data, new_hash, at)
     except Refused as refused:
-        extra = [] if form.errors else lines(refused)
+        extra = [] if form.errors else format_refusal_lines(refused)
         return _preview(plan, 0, form, said, extra), refused.refusal.status
     pending_files.drop(form.token.data)
     opening.close()
@@ -146,13 +151,13 @@ def check_added() -> Any:
 def add() -> Any:
     """Add it."""
     form = Add()
-    data = pending_files.take(form.token.data or "", _KEPT).encode("latin-1")
-    said = told(COLUMNS)
+    data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
+    said = read_column_choices(COLUMNS)
     plan, there = queries.planned(read_workbook(data), now(), term=form.term.data or "", told=said)
     try:
-        actions.add_in_turns(plan, partial(actions.add, me()))
+        actions.add_in_turns(plan, partial(actions.add, get_actor()))
     except Refused as refused:
-        return _preview(plan, there, form, said, lines(refused)), refused.refusal.status
+        return _preview(plan, there, form, said, format_refusal_lines(refused)), refused.refusal.status
     pending_files.drop(form.token.data)
     return redirect(url_for("people.administration", added=1), 303)
 
@@ -165,24 +170,26 @@ def _require_open() -> None:
 def _checked(form: Bring) -> Any:
     if not form.validate():
         return _choose(form), 422
-    data, form.token.data = pending_files.brought(form.file, _KEPT)
+    data, form.token.data = pending_files.read_upload(form.file, _KEPT)
     return _previewed(form, data)
 
 
 def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
     """Show what a file would make; with faults the file stays for the next try."""
     options = {"district": form.district.data or "", "term": form.term.data or ""}
-    said = told(COLUMNS)
+    said = read_column_choices(COLUMNS)
     try:
         plan, there = queries.planned(read_workbook(data), now(), told=said, **options)
     except Refused as refused:
-        form.file.errors = lines(refused)
-        return _choose(form, typed, asked=asked(COLUMNS, refused, said)), refused.refusal.status
+        form.file.errors = format_refusal_lines(refused)
+        return _choose(
+            form, typed, asked=build_column_questions(COLUMNS, refused, said)
+        ), refused.refusal.status
     nobody = not (plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date()))
     if nobody:
-        form.file.errors = lines(Refused(rules.NO_ADMINISTRATOR))
+        form.file.errors = format_refusal_lines(Refused(rules.NO_ADMINISTRATOR))
     if plan.faults or nobody:
-        return _choose(form, typed, plan, asked(COLUMNS, plan, said)), 422
+        return _choose(form, typed, plan, build_column_questions(COLUMNS, plan, said)), 422
     token = form.token.data or pending_files.keep(data.decode("latin-1"), _KEPT)
     if queries.is_founded():
         return _preview(plan, there, Add(None, token=token, term=options["term"]), said)
@@ -194,7 +201,7 @@ _MISSING = {NO_DISTRICT: "district", NO_TERM: "term", **dict.fromkeys(BESIDE.val
 
 
 def _choose(
-    form: Bring, typed: Typed | None = None, plan: Plan | None = None, asked: Asked | None = None
+    form: Bring, typed: Typed | None = None, plan: Plan | None = None, asked: ColumnQuestions | None = None
 ) -> str:
     wrong = plan.faults if plan and form.token.data else ()
     missing = {_MISSING[one.why] for one in wrong if one.why in _MISSING}
@@ -230,7 +237,7 @@ def _preview(
         taken_as=telling.remarks(plan.taken_as),
         left_out=telling.remarks(plan.left_out),
         administrator=first.who.name if first else "",
-        lists=[(one.sheet, shown(one.read, LISTS[one.name][1])) for one in plan.lists],
-        asked=asked(COLUMNS, plan, said),
+        lists=[(one.sheet, build_preview(one.read, LISTS[one.name][1])) for one in plan.lists],
+        asked=build_column_questions(COLUMNS, plan, said),
         founded=queries.is_founded(),
     )

@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.life import OF_ANY_CYCLE, STEPS, TONES
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import Sentence, fill
+from micro_projects.web.i18n.messages import Sentence, format_message
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
 _COMING = 5
@@ -77,7 +77,7 @@ def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
 def _filled(msgid: str, item: DeskItem) -> str:
     text = _(msgid)
     facts = {name: called(value) if name == "place" else value for name, value in item.facts.items()}
-    return fill(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
+    return format_message(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
 
 
 def _coming(who: Actor, now: datetime) -> list[Any]:

@@ -9,7 +9,7 @@ from flask import current_app, request
 
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.i18n.locale import catalogue, language
 
 SERVING = frozenset({"worker"})
@@ -21,7 +21,7 @@ _COMMUNITY_DEPTH = 3
 
 def frame() -> dict[str, Any]:
     """The frame's part of every template's context; no statement beyond who is signed in."""
-    who, settings, url_for = me_or_none(), current_app.extensions["settings"], current_app.url_for
+    who, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
     return {
         "nav": _navigation(who),
         "whose": _whose(who) if who else "",

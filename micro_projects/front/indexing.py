@@ -25,7 +25,7 @@ from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import NOTICES, Proposal, ProposalVersion
 from micro_projects.proposals.proposal.text_fields import Text
-from micro_projects.proposals.proposal.withheld import told_text, told_texts, withheld_words
+from micro_projects.proposals.proposal.withheld import redact_version, redact_versions, withheld_words
 
 EXCERPT = 120
 ENTRIES, TERMS = 50, 1500
@@ -62,13 +62,13 @@ def _put_withheld(place_id: int, now: datetime) -> None:
     query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
     theirs = db.session.scalars(query).all()
     versions = proposals.versions([one.id for one in theirs])
-    for one, text in zip(theirs, told_texts([versions[one.id] for one in theirs]), strict=True):
+    for one, text in zip(theirs, redact_versions([versions[one.id] for one in theirs]), strict=True):
         _put_proposal(one, text, now)
 
 
 def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:
     """A proposal is found by the text in force; drafts have no version yet."""
-    _put_proposal(proposal, told_text(words), now)
+    _put_proposal(proposal, redact_version(words), now)
 
 
 def _put_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
@@ -104,17 +104,17 @@ def some_of_list(place_id: int, kind: str) -> bool:
     entries, terms = [], []
     for line in lists.lines_but(edition.id, there, ENTRIES):
         body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
-        entries.append((kind, line.code, path, line.name, _excerpt(body), bulk.stored(edition.at)))
+        entries.append((kind, line.code, path, line.name, _excerpt(body), bulk.encode_instant(edition.at)))
         terms.append(search_rules.indexed(f"{line.name} {line.code}", body))
         if sum(map(len, terms)) > TERMS:
             break
-    ids = bulk.numbers(SearchEntry, len(entries))
-    bulk.put(
+    ids = bulk.reserve_ids(SearchEntry, len(entries))
+    bulk.insert_rows(
         SearchEntry,
         "id kind code path title excerpt at",
         [(n, *one) for n, one in zip(ids, entries, strict=True)],
     )
-    bulk.put(
+    bulk.insert_rows(
         SearchTerm, "term entry_id", [(term, n) for n, its in zip(ids, terms, strict=True) for term in its]
     )
     return bool(entries)
@@ -146,4 +146,4 @@ def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -
     db.session.flush()
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id == row.id))
     terms = search_rules.indexed(f"{title} {code}", body)
-    bulk.put(SearchTerm, "term entry_id", [(term, row.id) for term in terms])
+    bulk.insert_rows(SearchTerm, "term entry_id", [(term, row.id) for term in terms])

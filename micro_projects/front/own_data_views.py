@@ -12,9 +12,9 @@ from micro_projects.front import own_data
 from micro_projects.front.blueprint import bp
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import words
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.logout_marker import leave_for
 
@@ -27,15 +27,15 @@ def own_data_page() -> Any:
 
 
 def _page(refused: Refused | None) -> str:
-    told = words(refused.refusal, refused.facts) if refused else ()
-    return render_template("front/own_data.html", **own_data.page(me(), now()), refused=told)
+    told = translate_refusal(refused.refusal, refused.facts) if refused else ()
+    return render_template("front/own_data.html", **own_data.page(get_actor(), now()), refused=told)
 
 
 @bp.get("/account/data.json")
 @allow("people.own_data")
 def own_data_file() -> Any:
     """All of it, to take along."""
-    body = json.dumps(own_data.whole(me(), now()), ensure_ascii=False, indent=1)
+    body = json.dumps(own_data.whole(get_actor(), now()), ensure_ascii=False, indent=1)
     answer = Response(body, mimetype="application/json")
     save_as(answer, "my-data.json")
     answer.headers["Cache-Control"] = "no-store"
@@ -47,7 +47,7 @@ def own_data_file() -> Any:
 def forget_contacts() -> Any:
     """Take one's telephone, address and addresses for messages away."""
     return handle_form(
-        None, lambda at: actions.forget_contacts(me(), at), _page, url_for("front.own_data_page")
+        None, lambda at: actions.forget_contacts(get_actor(), at), _page, url_for("front.own_data_page")
     )
 
 
@@ -55,7 +55,7 @@ def forget_contacts() -> Any:
 @allow("people.close_account")
 def close_account() -> Any:
     """Close one's account."""
-    return handle_form(None, lambda at: actions.close_account(me(), at), _page, lambda _done: _left())
+    return handle_form(None, lambda at: actions.close_account(get_actor(), at), _page, lambda _done: _left())
 
 
 def _left() -> Any:

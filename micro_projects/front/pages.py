@@ -32,13 +32,13 @@ from micro_projects.front.progress import Open, Progress, notice_line, open_to, 
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, found
+from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.proposal import owed_queries
 from micro_projects.proposals.proposal.life import STEPS, state_names
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.library import queries as library
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as voting
 from micro_projects.voting.rounds.models import Round
@@ -264,7 +264,7 @@ def _asks(typed: str, words: str) -> bool:
 
 def search(asked: Mapping[str, str]) -> dict[str, Any]:
     """What was asked, and what was found."""
-    typed = text.line(asked.get("q", ""))[:80]
+    typed = text.clean_line(asked.get("q", ""))[:80]
     kind = asked.get("kind", "") if asked.get("kind", "") in SEARCHED else ""
     ways = search_rules.ways(typed)
     # first the things themselves, then what was posted about them
@@ -324,7 +324,7 @@ def _round_line(round_: Round, now: datetime) -> dict[str, Any]:
         "title": round_pages.title_of(round_),
         "state": round_pages.state_of(round_),
         "opens": None if round_.without_vote else round_.opens_at,
-        "closes": closing(round_, now),
+        "closes": get_closing_time(round_, now),
         "url": link("voting.round", code=round_.code),
     }
 
@@ -354,7 +354,7 @@ def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
 def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str, Any]:
     """A cycle's page."""
     years = {y.cycle.year: y for y in queries.cycles_of(place.id)}
-    own = found(years.get(year), NO_CYCLE)
+    own = require_found(years.get(year), NO_CYCLE)
     shown = queries.notices([own.cycle.id], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
     line = progress(place, own, shown, rounds, now)

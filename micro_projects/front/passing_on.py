@@ -15,15 +15,15 @@ from micro_projects.disclosure.notices import page_queries as notice_pages
 from micro_projects.disclosure.notices import showing as notice_showing
 from micro_projects.disclosure.objections import holds
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal import showing as proposal_showing
-from micro_projects.proposals.proposal.withheld import told_text
+from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.formatting import last_minute, named
-from micro_projects.web.pdf.render import drawn_code, picture, typeset
+from micro_projects.web.formatting import get_place_name, last_minute
+from micro_projects.web.pdf.render import draw_qr_code, picture, typeset
 
 NO_SUCH_KIND = Refusal(
     "nothing_to_pass_on",
@@ -49,14 +49,14 @@ class PassedOn(NamedTuple):
 
 
 def _proposal(code: str, now: datetime) -> PassedOn:
-    sheet = proposal_pages.sheet(code)
+    sheet = proposal_pages.load_proposal_page(code)
     one = sheet.proposal
     require(one.number is not None, proposal_rules.NO_PROPOSAL)
     until, life = proposal_showing.deadline(sheet), proposal_showing.life(one)
     held = proposal_showing.held_sentence(sheet, holds.of_subject(one.id))
     said = held or proposal_showing.first_sentence(sheet, until, now, life)
     if sheet.version:
-        said = f"{_in_short(told_text(sheet.version).problem)}\n{said}"
+        said = f"{_in_short(redact_version(sheet.version).problem)}\n{said}"
     return _made(one.title, sheet.place, said, url_for("proposals.proposal", code=code), one.state_since)
 
 
@@ -82,7 +82,9 @@ def _round(code: str, now: datetime) -> PassedOn:
 
 
 def _made(title: str, place: Place, said: str, path: str, since: datetime) -> PassedOn:
-    return PassedOn(title, named(place), said, f"{current_app.extensions['settings'].base_url}{path}", since)
+    return PassedOn(
+        title, get_place_name(place), said, f"{current_app.extensions['settings'].base_url}{path}", since
+    )
 
 
 KINDS: Mapping[str, Callable[[str, datetime], PassedOn]] = {
@@ -94,7 +96,7 @@ KINDS: Mapping[str, Callable[[str, datetime], PassedOn]] = {
 
 def of(kind: str, code: str, now: datetime) -> PassedOn:
     """What there is to pass on; refused (404) when there is nothing."""
-    return found(KINDS.get(kind), NO_SUCH_KIND)(code, now)
+    return require_found(KINDS.get(kind), NO_SUCH_KIND)(code, now)
 
 
 def words(one: PassedOn) -> str:
@@ -115,7 +117,7 @@ def _drawn(one: PassedOn, form: str, ask: str, note: str, alt: str) -> bytes:
         "office": one.place,
         "title": one.title,
         "said": one.said,
-        "square": drawn_code(one.address),
+        "square": draw_qr_code(one.address),
         "square_alt": alt,
         "ask": ask,
         "note": note,

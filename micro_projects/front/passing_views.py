@@ -9,7 +9,7 @@ from flask import Response, render_template
 from micro_projects.front import passing_on
 from micro_projects.front.blueprint import bp
 from micro_projects.web.access import allow
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.context import now
 from micro_projects.web.pdf.documents import pdf
 
@@ -27,7 +27,7 @@ def pass_on(kind: str, code: str) -> Any:
 def passed_picture(kind: str, code: str) -> Any:
     """The picture, which previews of a link show as well."""
     one = passing_on.of(kind, code, now())
-    with seat():
+    with acquire_slot():
         return Response(passing_on.drawn(one, "png"), mimetype="image/png")
 
 
@@ -36,5 +36,5 @@ def passed_picture(kind: str, code: str) -> Any:
 def poster(kind: str, code: str) -> Any:
     """The poster."""
     one = passing_on.of(kind, code, now())
-    with seat():
+    with acquire_slot():
         return pdf(passing_on.drawn(one, "pdf"), code)

@@ -20,10 +20,10 @@ from micro_projects.front import rules
 from micro_projects.front.links import link
 from micro_projects.front.queries import Shown, Year
 from micro_projects.kernel.actor import Actor
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.formatting import ZONE, named, short_day
+from micro_projects.web.formatting import ZONE, get_place_name, short_day
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +104,7 @@ def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None, now: d
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
     voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
     if round_ and not round_.without_vote:
-        voting = (round_.opens_at, closing(round_, now))
+        voting = (round_.opens_at, get_closing_time(round_, now))
     return [
         _span(*proposing),
         _notice_span(gates.get("D1")),
@@ -230,7 +230,7 @@ def notice_line(shown: Shown, places: dict[int, Place]) -> dict[str, Any]:
     return {
         "title": _(KINDS[notice.kind].name),
         "code": notice.code,
-        "place": named(place) if place else "",
+        "place": get_place_name(place) if place else "",
         "posted": notice.posted_at,
         "ends": notice.ends_at,
         "open": shown.posted.open_objections,

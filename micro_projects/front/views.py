@@ -14,7 +14,7 @@ from micro_projects.front import desks, easy, pages, queries
 from micro_projects.front.blueprint import bp
 from micro_projects.front.frame import SIZE_COOKIE
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.i18n.locale import COOKIE, LOCALES
 from micro_projects.web.security import same_site
 
@@ -29,8 +29,8 @@ YEAR = 365 * 24 * 3600
 def home() -> Any:
     """What is happening with our money, and what one can do now; in 长辈版 the second alone."""
     if request.cookies.get(SIZE_COOKIE) == "large":
-        return render_template("front/easy.html", **easy.home(me_or_none(), now()))
-    return render_template("front/home.html", **pages.home(me_or_none(), now()))
+        return render_template("front/easy.html", **easy.home(get_actor_or_none(), now()))
+    return render_template("front/home.html", **pages.home(get_actor_or_none(), now()))
 
 
 @bp.get("/c/<place>")
@@ -38,7 +38,7 @@ def home() -> Any:
 def community(place: str) -> Any:
     """A community: its cycle today, what runs, who holds which role."""
     found = places.community(place)
-    return render_template("front/community.html", **pages.community(found, me_or_none(), now()))
+    return render_template("front/community.html", **pages.community(found, get_actor_or_none(), now()))
 
 
 @bp.get("/c/<place>/<int:year>")
@@ -46,7 +46,7 @@ def community(place: str) -> Any:
 def cycle(place: str, year: int) -> Any:
     """A year's cycle: its stations with dates, its rules, its money, its lists."""
     found = places.community(place)
-    return render_template("front/cycle.html", **pages.cycle(found, year, me_or_none(), now()))
+    return render_template("front/cycle.html", **pages.cycle(found, year, get_actor_or_none(), now()))
 
 
 @bp.get("/c/<place>/<int:year>/proof")
@@ -62,7 +62,7 @@ def cycle_proof(place: str, year: int) -> Any:
 @allow("front.desk")
 def desk() -> Any:
     """A person's own work list."""
-    return render_template("front/desk.html", **desks.desk(me(), now()))
+    return render_template("front/desk.html", **desks.desk(get_actor(), now()))
 
 
 @bp.get("/search")

@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 
 
-def keep(path: Path, body: bytes, mode: int = 0o600) -> None:
+def write_atomically(path: Path, body: bytes, mode: int = 0o600) -> None:
     """Write beside it, onto the disk for good, then put it in place. `mode` holds from the first byte on."""
     fresh = path.with_name(path.name + ".new")
     fresh.unlink(missing_ok=True)

@@ -21,7 +21,7 @@ def written(number: int, length: int) -> str:
     return "".join(ALPHABET[number >> (5 * at) & 31] for at in reversed(range(length)))
 
 
-def plain(typed: str) -> str:
+def normalize_code(typed: str) -> str:
     """What was typed, as it was made: no spaces, hyphens, small letters; full width, I, L and O as they are read."""
     half = "".join(chr(ord(c) - 0xFEE0) if "！" <= c <= "～" else c for c in typed)
     return "".join(half.split()).translate(_HYPHENS).upper().translate(_READ_AS)
@@ -40,7 +40,7 @@ def check_of(code: str) -> str:
     return _CHECKS[number % 37]
 
 
-def drawn(length: int) -> str:
+def generate_code(length: int) -> str:
     """A random plain code of `length` characters, the last of them its check: 5 bits for each other, less 0.21."""
     return of_secret(secrets.token_bytes(32), length)
 
@@ -54,6 +54,6 @@ def of_secret(secret: bytes, length: int) -> str:
             return code + check
 
 
-def is_whole(code: str, length: int) -> bool:
+def is_valid_code(code: str, length: int) -> bool:
     """Whether a plain code has `length` characters of ours and its check fits: else it was mistyped."""
     return len(code) == length and set(code) <= set(ALPHABET) and check_of(code[:-1]) == code[-1]

@@ -90,7 +90,7 @@ class KeptClock:
     def set(self, at: datetime) -> None:
         """It is `at` now, earlier or later: for a story that is loaded or goes on."""
         offset = _utc(at) - datetime.now(UTC)
-        atomic_file.keep(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
+        atomic_file.write_atomically(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
 
     def move_to(self, at: datetime) -> None:
         """Go to `at`, if that is later than now."""

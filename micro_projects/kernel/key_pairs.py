@@ -27,7 +27,7 @@ class KeyPairs:
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         key = PrivateKey.generate()
         public_key = bytes(key.public_key)
-        atomic_file.keep(self.path(public_key), key.encode())
+        atomic_file.write_atomically(self.path(public_key), key.encode())
         return public_key
 
     def private(self, public_key: bytes) -> PrivateKey | None:

@@ -42,7 +42,7 @@ def without_identity(text: str) -> str:
     return _FIGURE.sub(lambda one: "……" if RESIDENT_ID.fullmatch(bare(one[0]).upper()) else one[0], text)
 
 
-def require_none(*texts: str) -> None:
+def require_no_personal_numbers(*texts: str) -> None:
     """Refused, naming it, when one of these public texts holds such a number."""
     for text in texts:
         found = numbers(text)

@@ -42,7 +42,7 @@ def require(condition: object, refusal: Refusal, **facts: Any) -> None:
         raise Refused(refusal, **facts)
 
 
-def found(value: T | None, refusal: Refusal, **facts: Any) -> T:
+def require_found(value: T | None, refusal: Refusal, **facts: Any) -> T:
     """`value` when there is one; otherwise refuse."""
     if value is None:
         raise Refused(refusal, **facts)

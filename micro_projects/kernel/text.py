@@ -29,22 +29,22 @@ _BESIDE_DIGITS = re.compile(
 )
 
 
-def narrowed(typed: str) -> str:
+def normalize_width(typed: str) -> str:
     """Wide signs as plain ones (NFKC). A power, fraction or circled number beside a digit stays: 10² is not 102."""
     parts = _BESIDE_DIGITS.split(typed)
     return "".join(part if place % 2 else normalize("NFKC", part) for place, part in enumerate(parts))
 
 
-def line(typed: str) -> str:
+def clean_line(typed: str) -> str:
     """One line: NFC, no control, bidi or zero-width characters, white space collapsed and trimmed."""
     if _ORDINARY.fullmatch(typed):
         return " ".join(typed.split())  # nothing in it hides or composes: tables have millions of such cells
     return normalize("NFC", " ".join(_visible(typed).split()))
 
 
-def prose(typed: str) -> str:
+def clean_paragraphs(typed: str) -> str:
     """Several lines, each as `line`; at most one empty line in a row, none at either end."""
-    lines = [line(one) for one in _BREAKS.sub("\n", typed).split("\n")]
+    lines = [clean_line(one) for one in _BREAKS.sub("\n", typed).split("\n")]
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip("\n")
 
 
@@ -57,7 +57,7 @@ def adds_nothing(typed: str | None, *alike: str) -> bool:
 
 
 def _bare(typed: str) -> str:
-    return "".join(c for c in line(narrowed(typed)).casefold() if c.isalnum())
+    return "".join(c for c in clean_line(normalize_width(typed)).casefold() if c.isalnum())
 
 
 def _visible(typed: str) -> str:
@@ -103,7 +103,7 @@ def public_name(name: str) -> str:
 
     Compound surnames are kept whole where a given name follows. Always two stars: their number tells nothing.
     """
-    letters = "".join(c for c in line(name) if c.isalnum())
+    letters = "".join(c for c in clean_line(name) if c.isalnum())
     for size in (4, 2):
         if letters[:size] in _COMPOUND and len(letters) > size:
             return f"{letters[:size]}**"

@@ -64,7 +64,7 @@ def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 def _others(actor: Actor) -> list[DeskItem]:
     """Of one's own reports, the exchange and confidential cases."""
-    rows = db.session.execute(*_waits(actor, sealing.who(actor.id)))
+    rows = db.session.execute(*_waits(actor, sealing.hash_person_id(actor.id)))
     items = []
     for kind, code, title, due in rows:
         what, endpoint, name = LINES[kind]

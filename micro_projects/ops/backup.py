@@ -36,7 +36,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.ops import migrations, pg_dump, startup
-from micro_projects.web.transactions import CLOCK_LEAPT, act, leapt
+from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
 NO_BACKUP = Refusal("no_backup", N_("这个文件夹里没有备份。"), N_("请指定 backup 命令写出的文件夹。"), 422)
@@ -105,7 +105,7 @@ def restore(app: Flask, folder: Path) -> Log | None:
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     require(kept.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP)
     require(migrations.is_empty(engine), NOT_EMPTY)
-    require(leapt(app) is None, CLOCK_LEAPT)  # what follows the copy are acts
+    require(measure_clock_jump(app) is None, CLOCK_LEAPT)  # what follows the copy are acts
     if engine.dialect.name == "sqlite":
         _restore_sqlite(engine, kept)
     else:
@@ -117,7 +117,7 @@ def restore(app: Flask, folder: Path) -> Log | None:
     if older:
         startup.derive()
     if since is not None:
-        with act() as now:
+        with begin_write() as now:
             calls.emit("restored", "place", since, now)
     return begun
 

@@ -23,7 +23,7 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.ops import migrations, schema
 from micro_projects.settings import Settings, misspelt
 from micro_projects.web.errors import is_unavailable
-from micro_projects.web.transactions import leapt
+from micro_projects.web.transactions import measure_clock_jump
 
 LEAST_FREE = 512 * 1024 * 1024
 MOST_DRIFT = 60
@@ -71,7 +71,7 @@ def _place(app: Flask) -> Iterator[Finding]:
         and abs((app.extensions["clock"].now() - datetime.now(UTC)).total_seconds()) > MOST_DRIFT
     ):
         yield Finding("clock", "the program's clock is not the machine's")
-    if (by := leapt(app)) is not None:
+    if (by := measure_clock_jump(app)) is not None:
         yield Finding(
             "clock", f"the machine's clock leapt by {by}; nothing is done: see micro-projects clock"
         )

@@ -151,9 +151,9 @@ def derive() -> None:
     from micro_projects.kernel.actor import CLOCK_ACTOR
     from micro_projects.proposals.similar import actions as similar_actions
     from micro_projects.supervision.library import actions as library_actions
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
-    with act() as now:
+    with begin_write() as now:
         similar_actions.index_all()
         indexing.forget_withheld(now)
         live.write_missing(now)

@@ -12,7 +12,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
@@ -26,20 +26,20 @@ from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.idempotency import taken_back
-from micro_projects.web.optimistic_lock import mark, require_unchanged, shows
+from micro_projects.web.idempotency import forget_submissions
+from micro_projects.web.optimistic_lock import hash_version, record_version, require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding
+from micro_projects.web.transactions import begin_create, begin_write
 
 
 @bp.before_app_request
 def only_its_authors() -> None:
     """No office reads what was never submitted, on whatever page; a worker does, who may have typed it."""
     code = str((request.view_args or {}).get("code", ""))
-    actor = me_or_none() if code.startswith("draft-") else None
+    actor = get_actor_or_none() if code.startswith("draft-") else None
     if actor is not None and actor.bound_by and (draft := queries.find(code)) is not None:
         require(draft.author_id == actor.person_id or is_worker(actor, draft.path), rules.NO_PROPOSAL)
 
@@ -47,7 +47,7 @@ def only_its_authors() -> None:
 @bp.before_request
 def submitted_meanwhile() -> Any:
     """A draft's old address, by the back button or from a second tab: what was submitted, not "no such page"."""
-    code, actor = (request.view_args or {}).get("code", ""), me_or_none()
+    code, actor = (request.view_args or {}).get("code", ""), get_actor_or_none()
     if not code.startswith("draft-") or actor is None or actor.person_id is None:
         return None
     became = page_queries.submitted_from(code, actor.person_id)
@@ -68,7 +68,7 @@ def new(place: str, year: int) -> Any:
     form = DraftForm(resident=request.args.get("resident"))
     if again := request.args.get("again"):
         earlier = queries.by_code(again)
-        require_author(me(), earlier)
+        require_author(get_actor(), earlier)
         require(earlier.number is None, rules.NO_PROPOSAL)
         fill_from(form, queries.text_of(queries.draft(earlier.id)))
         form.organisation.data, form.survey_answers.data = earlier.organisation, earlier.survey_answers
@@ -90,21 +90,21 @@ def new_post(place: str, year: int) -> Any:
     def begin(at: datetime) -> Proposal:
         made = _draft(form, cycle, at)
         if form.go_on.data:
-            actions.show_similar(me(), made, at)
+            actions.show_similar(get_actor(), made, at)
         return made
 
     return handle_form(
         None,
         begin,
-        lambda refused: _draft_page(form, place, year, lines(refused)),
+        lambda refused: _draft_page(form, place, year, format_refusal_lines(refused)),
         lambda made: _after(form, made.code),
-        within=adding,
+        within=begin_create,
     )
 
 
 def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
     return actions.draft(
-        me(),
+        get_actor(),
         cycle,
         form.words(),
         at,
@@ -137,8 +137,8 @@ def _draft_page(form: Any, place: str, year: int, extra: Any = (), told: Any = "
         place=community,
         cycle=cycle,
         window=cycles.phases(cycle.id)["proposing"],
-        worker=is_worker(me(), cycle.path),
-        listed=me().roll_entry(cycle.place_id) is not None,
+        worker=is_worker(get_actor(), cycle.path),
+        listed=get_actor().roll_entry(cycle.place_id) is not None,
         extra=list(extra),
         p=None,
         told=told,
@@ -160,7 +160,7 @@ def edit(code: str) -> Any:
 def edit_post(code: str) -> Any:
     """Save a draft; with *next*, go on to what is similar."""
     form, proposal = DraftForm(), queries.by_code(code)
-    require_author(me(), proposal)
+    require_author(get_actor(), proposal)
     if late.unsent(proposal, now()):
         return late.page(form.words(), queries.cycle_of(proposal), now(), proposal)
     require(proposal.state == "draft", rules.NO_PROPOSAL)
@@ -171,17 +171,23 @@ def edit_post(code: str) -> Any:
 
     def save(at: datetime) -> None:
         organisation, answers = form.organisation.data or "", form.survey_answers.data
-        actions.edit(me(), proposal, form.words(), at, organisation=organisation, survey_answers=answers)
+        actions.edit(
+            get_actor(), proposal, form.words(), at, organisation=organisation, survey_answers=answers
+        )
         if form.go_on.data:
-            actions.show_similar(me(), proposal, at)
+            actions.show_similar(get_actor(), proposal, at)
 
     return handle_form(
-        None, save, lambda refused: _edit_page(form, proposal, lines(refused)), _after(form, code), within=act
+        None,
+        save,
+        lambda refused: _edit_page(form, proposal, format_refusal_lines(refused)),
+        _after(form, code),
+        within=begin_write,
     )
 
 
 def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any = "") -> str:
-    sheet = page_queries.sheet(proposal.code)
+    sheet = page_queries.load_proposal_page(proposal.code)
     return render_template(
         "proposals/draft.html",
         form=form,
@@ -199,7 +205,7 @@ def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any =
 
 def _own_draft(code: str) -> Proposal:
     proposal = queries.by_code(code)
-    require_author(me(), proposal)
+    require_author(get_actor(), proposal)
     late.leave(proposal, now())
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     return proposal
@@ -220,31 +226,33 @@ def submit(code: str) -> Any:
     late.leave(proposal, now())
 
     def page(refused: Refused | None) -> str:
-        require(proposal.state == "draft" and me().person_id is not None, rules.NO_PROPOSAL)
-        return _submit_page(_own_draft(code), lines(refused))
+        require(proposal.state == "draft" and get_actor().person_id is not None, rules.NO_PROPOSAL)
+        return _submit_page(_own_draft(code), format_refusal_lines(refused))
 
     def do(at: datetime) -> None:
         if proposal.state == "draft":
             require_unchanged(queries.draft(proposal.id).words.hash().hex())
-        actions.submit(me(), proposal, at)
+        actions.submit(get_actor(), proposal, at)
 
-    return handle_form(None, do, page, lambda _: url_for("proposals.receipt", code=proposal.code), within=act)
+    return handle_form(
+        None, do, page, lambda _: url_for("proposals.receipt", code=proposal.code), within=begin_write
+    )
 
 
 def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(proposal.code)
-    draft = found(sheet.draft, rules.NO_PROPOSAL)
+    sheet = page_queries.load_proposal_page(proposal.code)
+    draft = require_found(sheet.draft, rules.NO_PROPOSAL)
     near = similar_queries.similar(sheet.place.id, draft.title, draft.problem, but=proposal.id)
-    entry = me().roll_entry(sheet.place.id) if me().person_id == proposal.author_id else None
+    entry = get_actor().roll_entry(sheet.place.id) if get_actor().person_id == proposal.author_id else None
     to_second = similar_queries.versions(near, entry) if entry else {}  # not in a helping worker's own name
-    shows(draft.words.hash().hex())
+    record_version(draft.words.hash().hex())
     return render_template(
         "proposals/submit.html",
         sheet=sheet,
         p=proposal,
         text=draft,
-        similar=similar_showing.lines(near, me()),
-        marks={address(code): mark(version) for code, version in to_second.items()},
+        similar=similar_showing.lines(near, get_actor()),
+        marks={address(code): hash_version(version) for code, version in to_second.items()},
         photos=[file for _number, file in photo_queries.of(proposal.id)] if sheet.has_photos else [],
         form=PlainForm(),
         extra=list(extra),
@@ -256,8 +264,8 @@ def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
 @allow("proposal.read_draft")
 def receipt(code: str) -> Any:
     """已收到: what was received, and what comes next and when."""
-    sheet = page_queries.sheet(code)
-    require_author(me(), sheet.proposal)
+    sheet = page_queries.load_proposal_page(code)
+    require_author(get_actor(), sheet.proposal)
     require(sheet.version is not None, rules.NO_PROPOSAL)
     until = queries.seconding_until(sheet.cycle)
     return render_template("proposals/receipt.html", sheet=sheet, p=sheet.proposal, until=until, **WORDS)
@@ -268,9 +276,9 @@ def receipt(code: str) -> Any:
 def second(code: str) -> Any:
     """Second a proposal (P3)."""
     proposal = queries.by_code(code)
-    with act() as at:
+    with begin_write() as at:
         require_unchanged(proposal.version)
-        actions.second(me(), proposal, at)
+        actions.second(get_actor(), proposal, at)
     return redirect(address(code), 303)
 
 
@@ -290,17 +298,21 @@ def second_for_post(code: str) -> Any:
     def do(at: datetime) -> None:
         entry = queries.entry_typed(form.resident.data, proposal.place_id)
         require_unchanged(proposal.version)
-        actions.second(me(), proposal, at, entry=entry)
+        actions.second(get_actor(), proposal, at, entry=entry)
 
     return handle_form(
-        form, do, lambda refused: _second_page(form, code, lines(refused)), address(code), within=act
+        form,
+        do,
+        lambda refused: _second_page(form, code, format_refusal_lines(refused)),
+        address(code),
+        within=begin_write,
     )
 
 
 def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(code)
-    require(is_worker(me(), sheet.proposal.path), rules.NOT_AUTHOR)
-    shows(sheet.proposal.version)
+    sheet = page_queries.load_proposal_page(code)
+    require(is_worker(get_actor(), sheet.proposal.path), rules.NOT_AUTHOR)
+    record_version(sheet.proposal.version)
     return render_template(
         "proposals/second_for.html", form=form, sheet=sheet, p=sheet.proposal, extra=list(extra)
     )
@@ -310,8 +322,8 @@ def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
 @allow("proposal.withdraw")
 def withdrawing(code: str) -> Any:
     """What withdrawing means, before it is done."""
-    sheet = page_queries.sheet(code)
-    require_author(me(), sheet.proposal)
+    sheet = page_queries.load_proposal_page(code)
+    require_author(get_actor(), sheet.proposal)
     return render_template("proposals/withdraw.html", sheet=sheet, p=sheet.proposal, form=PlainForm())
 
 
@@ -319,10 +331,10 @@ def withdrawing(code: str) -> Any:
 @allow("proposal.withdraw")
 def withdraw(code: str) -> Any:
     """Withdraw."""
-    taken_back()
+    forget_submissions()
     proposal = queries.by_code(code)
     with publish() as at:
-        actions.withdraw(me(), proposal, at)
+        actions.withdraw(get_actor(), proposal, at)
     return redirect(address(code), 303)
 
 
@@ -340,16 +352,16 @@ def appeal(code: str) -> Any:
     form, proposal = AppealForm(), queries.by_code(code)
     return handle_form(
         form,
-        lambda at: screening_actions.appeal(me(), proposal, form.text.data, at),
-        lambda refused: _appeal_page(form, code, lines(refused)),
+        lambda at: screening_actions.appeal(get_actor(), proposal, form.text.data, at),
+        lambda refused: _appeal_page(form, code, format_refusal_lines(refused)),
         address(code),
         within=publish,
     )
 
 
 def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(code)
-    require_author(me(), sheet.proposal)
+    sheet = page_queries.load_proposal_page(code)
+    require_author(get_actor(), sheet.proposal)
     return render_template(
         "proposals/appeal.html", form=form, sheet=sheet, p=sheet.proposal, extra=list(extra), **WORDS
     )
@@ -361,8 +373,8 @@ def carry(code: str) -> Any:
     """Bring a deferred proposal into the community's next cycle."""
     proposal = queries.by_code(code)
     later = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).year)
-    cycle = found(later, rules.NO_NEXT_CYCLE)
-    photos = photo_actions.copies(me(), proposal)
+    cycle = require_found(later, rules.NO_NEXT_CYCLE)
+    photos = photo_actions.copies(get_actor(), proposal)
     with taken(*(photo for photo, _shows in photos)), publish() as at:
-        made = actions.carry(me(), proposal, cycle, at, photos=photos)
+        made = actions.carry(get_actor(), proposal, cycle, at, photos=photos)
     return redirect(address(made.code), 303)

@@ -5,13 +5,13 @@ from __future__ import annotations
 import click
 
 from micro_projects.proposals.similar import actions as similar_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @click.command("index-similar")
 def index_similar() -> None:
     """Write anew by which words proposals are found while a similar one is typed."""
-    with act():
+    with begin_write():
         count = similar_actions.index_all()
     click.echo(f"{count} proposals")
 

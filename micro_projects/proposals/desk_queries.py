@@ -142,7 +142,7 @@ def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
     """What each of these still lacks for the ballot, before its cycle's list may be frozen."""
     freezes = {cycle.id: cycle for _, cycle in waiting}
     until = {one: condition_queries.freeze_by(cycle) for one, cycle in freezes.items()}
-    lines = condition_queries.of([p for p, _ in waiting])
+    lines = condition_queries.load_conditions([p for p, _ in waiting])
     items = {}
     for proposal, cycle in waiting:
         lacks = condition_rules.unmet(lines[proposal.id])

@@ -23,7 +23,7 @@ from sqlalchemy import (
 from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
@@ -172,7 +172,7 @@ def is_void(cycle_id: int) -> bool:
 
 
 def _void(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    held = another(SubjectRow, "last round")
+    held = get_alias(SubjectRow, "last round")
     last = select(func.max(held.id)).where(held.cycle_id == cycle_id, held.kind == "round")
     of_it = JournalEntry.subject_id == last.correlate_except(held).scalar_subquery()
     return exists().where(of_it, JournalEntry.act == "round.void").correlate_except(JournalEntry)
@@ -268,7 +268,7 @@ def may_appeal(notice: Notice) -> set[int]:
 
 def owed_last() -> ColumnElement[bool]:
     """That a `Rerun` is not settled, and is its proposal's newest: of several deadlines the latest holds."""
-    later = another(Rerun, "later")
+    later = get_alias(Rerun, "later")
     newer = exists().where(later.proposal_id == Rerun.proposal_id, later.id > Rerun.id).correlate(Rerun)
     return Rerun.settled_at.is_(None) & ~newer
 
@@ -295,7 +295,7 @@ def may_begin(now: datetime) -> list[tuple[int, datetime]]:
 
 def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     """The statement for it."""
-    newer, listed = another(Notice, "newer D1"), another(NoticeSubject, "newer D1")
+    newer, listed = get_alias(Notice, "newer D1"), get_alias(NoticeSubject, "newer D1")
     superseded = exists().where(
         listed.subject_id == Proposal.id,
         listed.notice_id == newer.id,

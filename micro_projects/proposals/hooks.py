@@ -28,7 +28,7 @@ from micro_projects.proposals.proposal import (
 )
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 READMIT_TITLE = N_("申诉：提案%(code)s《%(title)s》")
 READMIT_TEXT = N_("同意提案%(code)s《%(title)s》的申诉，恢复为通过初审，并补充公示。")
@@ -76,8 +76,8 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             p.ref,
             p.code,
-            say(READMIT_TITLE, code=p.code, title=p.title),
-            say(READMIT_TEXT, code=p.code, title=p.title),
+            build_message(READMIT_TITLE, code=p.code, title=p.title),
+            build_message(READMIT_TEXT, code=p.code, title=p.title),
             texts[p.id].text_hash,
             add_working_days(appeal.at, queries.cycle_of(p).pack.appeal_council_days, working_days),
         )
@@ -100,8 +100,8 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             p.ref,
             p.code,
-            say(ASK_TITLE, code=p.code, title=p.title),
-            say(ASK_TEXT, code=p.code, title=p.title),
+            build_message(ASK_TITLE, code=p.code, title=p.title),
+            build_message(ASK_TEXT, code=p.code, title=p.title),
             texts[p.id].text_hash,
             until[p.id],
         )
@@ -121,8 +121,8 @@ def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             p.ref,
             p.code,
-            say(N_("追认应急项目“%(title)s”"), title=p.title),
-            say(
+            build_message(N_("追认应急项目“%(title)s”"), title=p.title),
+            build_message(
                 N_("追认街道按应急立项的“%(title)s”，最多%(estimate)s，由应急预备金支付。"),
                 title=p.title,
                 estimate=p.estimate,

@@ -18,7 +18,7 @@ from sqlalchemy import (
 )
 
 from micro_projects.community.journal.models import DueWork, JournalEntry
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import told_in_full
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
@@ -47,7 +47,7 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
     A letter found late, against D1 and D2 too, holds it again, and that time begins anew after it, unless it was
     said to be over before.
     """
-    objected, listed = another(Notice, "objected D3"), another(NoticeSubject, "objected D3")
+    objected, listed = get_alias(Notice, "objected D3"), get_alias(NoticeSubject, "objected D3")
     objections = (
         select(Objection.state_since)
         .join(objected, objected.id == Objection.notice_id)

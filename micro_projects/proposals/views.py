@@ -14,7 +14,7 @@ from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.objections import holds
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import line
+from micro_projects.kernel.text import clean_line
 from micro_projects.proposals import due_queries, late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import queries as condition_queries
@@ -34,8 +34,8 @@ from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me_or_none, now
-from micro_projects.web.optimistic_lock import shows
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.optimistic_lock import record_version
 
 WORDS = {
     "kinds": KINDS,
@@ -53,7 +53,7 @@ def listing(place: str, year: int) -> Any:
     """A cycle's proposals, all or in parts."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     group, kind = request.args.get("part", ""), request.args.get("kind", "")
-    typed = line(request.args.get("q", "", type=str)[:80])
+    typed = clean_line(request.args.get("q", "", type=str)[:80])
     states = GROUPS[group][1] if group in GROUPS else ()
     kind = kind if kind in KINDS else ""
     rows = page_queries.listing(cycle.id, states, kind, typed, paging.after_id(), paging.SIZE + 1)
@@ -117,11 +117,11 @@ def _sorts(place: str, year: int, group: str, kind: str) -> list[Any]:
     return [(_("各类"), to(None), not kind), *((_(word), to(k), k == kind) for k, word in KINDS.items())]
 
 
-def _lacking(sheet: page_queries.Sheet, why: str) -> list[str]:
+def _lacking(sheet: page_queries.ProposalPage, why: str) -> list[str]:
     """What a deferred one still lacks for the ballot; nothing where no vote in this cycle can come of it."""
     if sheet.counted or sheet.carried_to or why in deferring.NOT_FOR_CONDITIONS:
         return []
-    lines = condition_queries.of([sheet.proposal])[sheet.proposal.id]
+    lines = condition_queries.load_conditions([sheet.proposal])[sheet.proposal.id]
     return [_(condition_rules.CONDITIONS[line.kind]) for line in lines if not line.met]
 
 
@@ -129,10 +129,10 @@ def _lacking(sheet: page_queries.Sheet, why: str) -> list[str]:
 @allow("proposal.read")
 def proposal(code: str) -> Any:
     """A proposal from idea to settlement, at one address."""
-    actor, at = me_or_none(), now()
+    actor, at = get_actor_or_none(), now()
     place_entry = actor.rolls[0].entry_id if actor and actor.rolls else 0
     judge_id = actor.id if actor and actor.roles & {"officer", "district"} else 0
-    sheet = page_queries.sheet(code, place_entry, judge_id)
+    sheet = page_queries.load_proposal_page(code, place_entry, judge_id)
     p = sheet.proposal
     reader = actor is not None and (p.author_id == actor.person_id or is_worker(actor, p.path))
     require(p.number is not None or reader, rules.NO_PROPOSAL)
@@ -145,7 +145,7 @@ def proposal(code: str) -> Any:
     text, because = (
         withheld.told_with_reason(sheet.version, sheet.screening) if sheet.version else (None, None)
     )
-    shows(p.version)
+    record_version(p.version)
     return render_template(
         "proposals/proposal.html",
         sheet=sheet,
@@ -179,14 +179,14 @@ def proposal(code: str) -> Any:
 @allow("proposal.read")
 def version(code: str, number: int) -> Any:
     """One version, and what changed against the one before."""
-    sheet = page_queries.sheet(code)
+    sheet = page_queries.load_proposal_page(code)
     new, old = page_queries.two_versions(sheet.proposal.id, number)
     return render_template(
         "proposals/version.html",
         sheet=sheet,
         p=sheet.proposal,
         version=new,
-        changes=field_changes(*withheld.told_texts([old, new])) if old else [],
+        changes=field_changes(*withheld.redact_versions([old, new])) if old else [],
         **WORDS,
     )
 
@@ -195,7 +195,7 @@ def version(code: str, number: int) -> Any:
 def told_text(text: ProposalVersion | HasText | Text) -> Text:
     """The words of a version, without what is withheld; of a draft; or as they are given."""
     if isinstance(text, ProposalVersion):
-        return withheld.told_text(text)
+        return withheld.redact_version(text)
     return text if isinstance(text, Text) else text.words
 
 

@@ -35,7 +35,7 @@ from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.jobs import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.context import now
-from micro_projects.web.transactions import CLOCK_LEAPT, act, leapt
+from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
 log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
@@ -83,7 +83,7 @@ class Beat:
     def __call__(self) -> None:
         """A failure is no reason to stop: the next beat tries again."""
         steady: Steady | None = self.app.extensions.get("steady")
-        by = leapt(self.app)
+        by = measure_clock_jump(self.app)
         if by is not None and not self.stopped:
             log.error(LEAPT, round(by.total_seconds()))
         self.stopped = by is not None
@@ -131,7 +131,7 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
     Refused while the machine's clock cannot be believed. However long it takes, `alive` is called about every `pace`
     seconds; as often, one thing that takes long pauses for all work of other kinds. `Unasked` comes at its end.
     """
-    require(leapt(app) is None, CLOCK_LEAPT)
+    require(measure_clock_jump(app) is None, CLOCK_LEAPT)
     going = _Going(app, alive, pace)
     done = _tick(going)
     for name, error in going.unasked.items():
@@ -145,7 +145,7 @@ def by_hand(app: Flask) -> int:
         in_doubt = uptime_actions.in_doubt(now())
     if in_doubt:
         served = uptime_watch.is_served(app.extensions["settings"].port)
-        with app.app_context(), act() as at:
+        with app.app_context(), begin_write() as at:
             uptime_actions.glance(CLOCK_ACTOR, served, at)
     return tick(app)
 
@@ -173,7 +173,7 @@ class _Going:
 
     def pause(self, job: Job) -> None:
         """Where it is time to, all that is due of other kinds."""
-        if self.show_life() and not self.without and leapt(self.app) is None:
+        if self.show_life() and not self.without and measure_clock_jump(self.app) is None:
             self.done += _tick(_Going(self.app, self.alive, self.pace, job.name, unasked=self.unasked))
             self.seen = time.monotonic()
 
@@ -305,7 +305,7 @@ def _do(job: Job, due: Due) -> bool:
             return False
         with _set(meanwhile, partial(going.pause, job)):
             found = [job.ahead(due)] if job.ahead else []
-        with act() as at:
+        with begin_write() as at:
             if _is_done(job, due):
                 return False
             _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
@@ -329,7 +329,7 @@ def _is_done(job: Job, due: Due) -> bool:
 def _one_piece(job: Job, due: Due) -> bool:
     if job.piece is None:
         return False
-    with act() as at:
+    with begin_write() as at:
         return job.piece(due, at)
 
 

@@ -30,7 +30,7 @@ _ASIDE = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
+class ColumnFormat:
     """How the file writes a column."""
 
     heading: str
@@ -42,7 +42,7 @@ class Written:
 class Kind:
     """What the cells of a column are: `read` gives the value, or raises `Wrong`; `blank` stands for an empty cell."""
 
-    read: Callable[[Value, Written], Any]
+    read: Callable[[Value, ColumnFormat], Any]
     blank: Any = ""
     merges: bool = True
     """Whether a merged cell holds for each of its rows; an amount does not."""
@@ -50,7 +50,7 @@ class Kind:
     """What a value is called where people look at it, when that is another word."""
 
 
-class Wrong(Exception):  # noqa: N818 - becomes a fault of the row
+class CellError(Exception):
     """A cell that cannot be what its column says, and why (a Chinese message with %(column)s and %(typed)s)."""
 
     def __init__(self, why: str, typed: object = "", **facts: object) -> None:
@@ -97,10 +97,10 @@ class Table:
     def names(self) -> dict[str, tuple[str, int]]:
         """Every heading as `plain` makes it: its column's key, and how sure it is (0 the surest)."""
         return {
-            plain(name): (column.key, rank)
+            normalize_heading(name): (column.key, rank)
             for column in reversed(self.columns)
             for rank, name in reversed([*enumerate(column.headings)])
-        } | {plain(column.key): (column.key, 0) for column in self.columns}
+        } | {normalize_heading(column.key): (column.key, 0) for column in self.columns}
 
     @cached_property
     def by_key(self) -> dict[str, Column]:
@@ -134,7 +134,7 @@ def without_limit(heading: str) -> str:
     return _LIMIT.sub("", heading)
 
 
-def plain(heading: object) -> str:
+def normalize_heading(heading: object) -> str:
     """A heading without what only decorates it: spaces within, stars, brackets, units."""
     if not isinstance(heading, str):
         return ""

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables.columns import MONEY_UNIT, Table, other_unit, plain, without_limit
+from micro_projects.tables.columns import MONEY_UNIT, Table, normalize_heading, other_unit, without_limit
 from micro_projects.tables.workbook import Sheet, Value, Workbook
 
 WITHIN = 40
@@ -75,7 +75,7 @@ class Headings:
 
 def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
     """The one place with all required headings; refused when there is none or more than one."""
-    names = table.names | {plain(heading): (key, -1) for heading, key in told.items()}
+    names = table.names | {normalize_heading(heading): (key, -1) for heading, key in told.items()}
     required = {column.key for column in table.columns if column.required}
     best: Headings | None = None
     for sheets in book.ways():
@@ -139,8 +139,8 @@ def _below(found: Headings) -> Iterable[Sequence[Value]]:
 
 def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
     """The sheets with a name of the table's; all when none has one."""
-    names = {plain(name) for name in table.sheets}
-    return tuple(sheet for sheet in sheets if plain(sheet.name) in names) or sheets
+    names = {normalize_heading(name) for name in table.sheets}
+    return tuple(sheet for sheet in sheets if normalize_heading(sheet.name) in names) or sheets
 
 
 def _missing(table: Table, required: set[str], best: Headings | None) -> Refused:
@@ -153,7 +153,7 @@ def _missing(table: Table, required: set[str], best: Headings | None) -> Refused
     headings = [
         name
         for place, name in best.written.items()
-        if place not in best.places.values() and plain(name) not in NUMBERED
+        if place not in best.places.values() and normalize_heading(name) not in NUMBERED
     ]
     return Refused(
         NO_COLUMN,
@@ -218,17 +218,20 @@ def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
         return {}
     whose: dict[int, str] = {}
     for place in range(len(above)):
-        if _ANOTHER.fullmatch(over := plain(above[place])) and _text(below, place):
+        if _ANOTHER.fullmatch(over := normalize_heading(above[place])) and _text(below, place):
             merged = (right + 1 for start, (_, right) in sheet.merged if start == (at, place))
             beside = (other for other in range(place + 1, len(above)) if _text(above, other))
             whose |= dict.fromkeys(range(place, next(merged, next(beside, len(below)))), over)
-    said = [plain(_text(below, place) or _text(above, place)) for place in range(max(len(above), len(below)))]
+    said = [
+        normalize_heading(_text(below, place) or _text(above, place))
+        for place in range(max(len(above), len(below)))
+    ]
     named = {whose.get(place, "") for place, name in enumerate(said) if _NAME.fullmatch(name)}
     own = min((one for one in named if not one or one.startswith("户主")), default=None)  # zh only
     return {
         place: (over + _text(below, place),)
         for place, over in whose.items()
-        if own not in (None, over) and _PERSONAL.search(plain(_text(below, place)))
+        if own not in (None, over) and _PERSONAL.search(normalize_heading(_text(below, place)))
     }
 
 
@@ -237,7 +240,11 @@ def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
     if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):
         return True
     filled = [place for place in range(len(above)) if _text(above, place)]
-    after = [plain(_text(above, place + 1)) for place in filled if plain(above[place]) == "联系人"]  # zh only
+    after = [
+        normalize_heading(_text(above, place + 1))
+        for place in filled
+        if normalize_heading(above[place]) == "联系人"
+    ]  # zh only
     named = any(one and not _ANOTHER.fullmatch(one) and not _GROUP.search(one) for one in after)
     return named and all(_text(below, place) for place in filled)
 
@@ -263,9 +270,9 @@ def _placed(
     twice: list[tuple[int, int]] = []
     written: dict[int, str] = {}
     for place, ways in cells.items():
-        said = next((way for way in ways if plain(way) in names), ways[0])
+        said = next((way for way in ways if normalize_heading(way) in names), ways[0])
         written[place] = " ".join(said.split())
-        key, rank = names.get(plain(said), ("", 0))
+        key, rank = names.get(normalize_heading(said), ("", 0))
         if not key:
             continue
         before = ranks.get(key)

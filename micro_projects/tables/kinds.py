@@ -15,7 +15,7 @@ from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables.columns import Kind, Written, Wrong, other_unit, without_limit
+from micro_projects.tables.columns import CellError, ColumnFormat, Kind, other_unit, without_limit
 from micro_projects.tables.workbook import Value
 
 LOST = N_(
@@ -85,7 +85,7 @@ def compact(value: Value) -> str:
         return str(int(value))
     if isinstance(value, str) and value.isascii():
         return "".join(value.split())
-    return "".join(text.narrowed(str(value)).translate(_DASHES).split())
+    return "".join(text.normalize_width(str(value)).translate(_DASHES).split())
 
 
 def says_none(typed: str) -> bool:
@@ -98,16 +98,16 @@ def is_like_date(typed: str) -> bool:
     return _LIKE_DATE.fullmatch(typed) is not None
 
 
-def _as_text(value: Value, written: Written) -> tuple[str, bool]:
+def _as_text(value: Value, written: ColumnFormat) -> tuple[str, bool]:
     """A number that is a name: its signs, and whether they surely are what was typed."""
     if isinstance(value, date):
-        raise Wrong(BECAME_DATE, _day_words(value))
+        raise CellError(BECAME_DATE, _day_words(value))
     if isinstance(value, int | float) and abs(value) >= 1e15:
-        raise Wrong(LOST, f"{value:.5E}")
+        raise CellError(LOST, f"{value:.5E}")
     typed = compact(value)
     bare = typed.lstrip(_APOSTROPHES)
     if EXPONENT.fullmatch(bare):
-        raise Wrong(LOST, bare)
+        raise CellError(LOST, bare)
     return bare, len(bare) < len(typed) or (written.typed and isinstance(value, str))
 
 
@@ -115,19 +115,19 @@ def _day_words(value: date) -> str:
     return value.isoformat()[:10]
 
 
-def _identity(value: Value, written: Written) -> str:
+def _identity(value: Value, written: ColumnFormat) -> str:
     bare, sure = _as_text(value, written)
     if bare.casefold() in _NONE:
         return ""
     number = bare.upper().removesuffix(".0").replace("(", "").replace(")", "")
     if RESIDENT_ID.fullmatch(number):
         if number.endswith("000") and not sure:
-            raise Wrong(CUT)
+            raise CellError(CUT)
         total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))
         if "10X98765432"[total % 11] != number[17]:
-            raise Wrong(WRONG_ID)
+            raise CellError(WRONG_ID)
     elif not _OTHER_ID.fullmatch(number) or re.search(r"[0-9]{17}", number):
-        raise Wrong(NOT_ID)
+        raise CellError(NOT_ID)
     return number
 
 
@@ -143,34 +143,34 @@ def telephone(typed: str) -> str:
     return bare if _OTHER_PHONE.fullmatch(bare) else ""
 
 
-def _phone(value: Value, written: Written) -> str:
+def _phone(value: Value, written: ColumnFormat) -> str:
     bare, _ = _as_text(value, written)
     if bare.casefold() in _NONE:
         return ""
     if _TWO_APART.search(str(value)):
-        raise Wrong(TWO_PHONES, text.line(str(value)))
+        raise CellError(TWO_PHONES, text.clean_line(str(value)))
     number = telephone(bare.lstrip("=@"))
     if not number:
         several = [part for part in re.split(r"[/、,;|]|或", bare) if telephone(part)]  # zh only
-        raise Wrong(TWO_PHONES if len(several) > 1 else NOT_PHONE, bare)
+        raise CellError(TWO_PHONES if len(several) > 1 else NOT_PHONE, bare)
     return number
 
 
-def _day(value: Value, _: Written) -> date:
+def _day(value: Value, _: ColumnFormat) -> date:
     if isinstance(value, datetime):
         return value.date()
     if isinstance(value, date):
         return value
-    typed = text.narrowed(str(value)).strip().lstrip(_APOSTROPHES)
+    typed = text.normalize_width(str(value)).strip().lstrip(_APOSTROPHES)
     match = _DATE.fullmatch(compact(value) if isinstance(value, int | float) else typed)
     if match:
         if match[3] and _FURTHER_DAY.match(typed, match.end(3)):
-            raise Wrong(SEVERAL_DAYS, typed)
+            raise CellError(SEVERAL_DAYS, typed)
         try:
             return date(*(int(part) for part in match.groups() if part))
         except ValueError:
             pass  # no such day
-    raise Wrong(why_no_day(typed, WHICH_DAY, DAY_COUNT, NOT_DAY), typed)
+    raise CellError(why_no_day(typed, WHICH_DAY, DAY_COUNT, NOT_DAY), typed)
 
 
 def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
@@ -178,7 +178,7 @@ def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
     return which if _YEAR_LAST.fullmatch(typed) else counted if _COUNTED.fullmatch(typed) else other
 
 
-def _day_or(words: frozenset[str], value: Value, written: Written) -> date | None:
+def _day_or(words: frozenset[str], value: Value, written: ColumnFormat) -> date | None:
     return None if isinstance(value, str) and compact(value) in words else _day(value, written)
 
 
@@ -196,83 +196,83 @@ def money(value: Value, heading: str = "") -> Money | None:
         bare = f"{abs(value):.6f}".rstrip("0").rstrip(".")
     match = _SUM.fullmatch(bare.removesuffix("万"))  # zh only
     if not match or isinstance(value, bool | date):
-        raise Wrong(NOT_AMOUNT, typed)
+        raise CellError(NOT_AMOUNT, typed)
     cents = match[2] or ""
     fen, rest = divmod(int(match[1].replace(",", "") + cents) * 100 * scale, 10 ** len(cents))
     if rest:
-        raise Wrong(NOT_AMOUNT, typed)
+        raise CellError(NOT_AMOUNT, typed)
     return Money(-fen if below else fen)
 
 
 def _require_one(value: Value, why: str) -> None:
     if isinstance(value, str) and _TWO_NUMBERS.search(value):
-        raise Wrong(why, text.line(value))
+        raise CellError(why, text.clean_line(value))
 
 
 def _scale(typed: str, heading: str) -> int:
     """A cell's own unit goes before its heading's; what an amount is paid for (元/万块) is none."""  # zh only
     if other := other_unit(heading):
-        raise Wrong(OTHER_UNIT, other)
+        raise CellError(OTHER_UNIT, other)
     if typed.endswith(("万", "元")):  # zh only
         return _WAN if "万" in typed else 1  # zh only
     unit = re.sub("(?<=元)[/／].*", "", without_limit(heading))  # zh only
     return _WAN if "万" in unit else 1000 if "千元" in unit else 1  # zh only
 
 
-def _amount(value: Value, written: Written) -> Money | None:
+def _amount(value: Value, written: ColumnFormat) -> Money | None:
     return money(value, written.heading)
 
 
-def _whole(value: Value, _: Written) -> int:
+def _whole(value: Value, _: ColumnFormat) -> int:
     typed = compact(value).lstrip(_APOSTROPHES)
     if isinstance(value, date) or _LIKE_DATE.fullmatch(typed):
-        raise Wrong(BECAME_DATE, _day_words(value) if isinstance(value, date) else typed)
+        raise CellError(BECAME_DATE, _day_words(value) if isinstance(value, date) else typed)
     if EXPONENT.fullmatch(typed):
-        raise Wrong(LOST, typed)
+        raise CellError(LOST, typed)
     _require_one(value, NOT_WHOLE)
     match = _SUM.fullmatch(typed)
     if not match or (match[2] or "").strip("0") or isinstance(value, bool):
-        raise Wrong(NOT_WHOLE, typed)
+        raise CellError(NOT_WHOLE, typed)
     return int(match[1].replace(",", ""))
 
 
-def _household(value: Value, written: Written) -> str:
+def _household(value: Value, written: ColumnFormat) -> str:
     bare, sure = _as_text(value, written)
     if not sure and _LIKE_DATE.fullmatch(bare):
-        raise Wrong(BECAME_DATE, bare)
+        raise CellError(BECAME_DATE, bare)
     return bare.removesuffix(".0")
 
 
-def _name(value: Value, _: Written) -> str:
+def _name(value: Value, _: ColumnFormat) -> str:
     if not isinstance(value, str):
-        raise Wrong(NOT_NAME, value)
-    typed = text.line(value).lstrip(_APOSTROPHES)
+        raise CellError(NOT_NAME, value)
+    typed = text.clean_line(value).lstrip(_APOSTROPHES)
     name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", typed))
     if not _NAME.fullmatch(name):
-        raise Wrong(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, typed)
+        raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, typed)
     return name
 
 
-def _account(value: Value, written: Written) -> str:
+def _account(value: Value, written: ColumnFormat) -> str:
     bare, _ = _as_text(value, written)
     number = bare.replace("-", "").removesuffix(".0")
     if not re.fullmatch(r"[0-9A-Za-z*]{4,40}", number):
-        raise Wrong(NOT_ACCOUNT, bare)
+        raise CellError(NOT_ACCOUNT, bare)
     return number
 
 
-def _text(value: Value, _: Written) -> str:
+def _text(value: Value, _: ColumnFormat) -> str:
     if isinstance(value, date):
         return _day_words(value)
     if isinstance(value, float):
         return compact(value)
-    return text.line(str(value)).lstrip("'")
+    return text.clean_line(str(value)).lstrip("'")
 
 
-def _chosen(choices: Mapping[str, Any], shown: str, without: str, value: Value, _: Written) -> Any:
+def _chosen(choices: Mapping[str, Any], shown: str, without: str, value: Value, _: ColumnFormat) -> Any:
     typed = _folded(value, without)
     if typed not in choices:
-        raise Wrong(NOT_CHOICE, _text(value, _), choices=shown)
+        raise CellError(NOT_CHOICE, _text(value, _), choices=shown)
     return choices[typed]
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import headings, spreadsheet
-from micro_projects.tables.columns import Column, Table, Written, Wrong, plain
+from micro_projects.tables.columns import CellError, Column, ColumnFormat, Table, normalize_heading
 from micro_projects.tables.headings import Headings
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.workbook import Value, Workbook
@@ -114,18 +114,20 @@ class _Reader:
     def __init__(self, at: Headings, table: Table, told: Mapping[str, str]) -> None:
         self.at, self.table = at, table
         self.columns = [
-            (column, place, Written(headings.with_unit(at, place), at.sheet.typed))
+            (column, place, ColumnFormat(headings.with_unit(at, place), at.sheet.typed))
             for column in table.columns
             if (place := at.places.get(column.key)) is not None
         ]
         known = {place for _, place, _ in self.columns}
         self.width = max(max(at.written) + 1, 0 if at.sheet.typed else len(at.sheet.rows[at.below - 1]))
-        self.counted = {p for p, name in at.written.items() if plain(name) in headings.NUMBERED} - known
-        left_out = {plain(name) for name, key in told.items() if not key}
+        self.counted = {
+            p for p, name in at.written.items() if normalize_heading(name) in headings.NUMBERED
+        } - known
+        left_out = {normalize_heading(name) for name, key in told.items() if not key}
         self.unknown = {
             place: name
             for place, name in at.written.items()
-            if place not in known | self.counted and plain(name) not in left_out
+            if place not in known | self.counted and normalize_heading(name) not in left_out
         }
         self.bare = [place for place in range(self.width) if place not in at.written]
         self.padded = self._padding()
@@ -173,7 +175,7 @@ class _Reader:
                 cell = self.opened.get(place, cell)  # a sub-district named only beside its subtotal
             try:
                 cells[column.key] = self._value(column, cell, written)
-            except Wrong as no:
+            except CellError as no:
                 facts = {"column": self.at.written[place], **no.facts}
                 wrong.append(Fault(number + 1, no.why, facts))
         counts = any(place in self.counted and is_foot(row[place]) for place in range(min(2, len(row))))
@@ -199,21 +201,21 @@ class _Reader:
             return True
         return len(filled) == 1 and number in self.bands
 
-    def _value(self, column: Column, cell: Value, written: Written) -> Any:
+    def _value(self, column: Column, cell: Value, written: ColumnFormat) -> Any:
         if cell == "" or (isinstance(cell, str) and not cell.strip()):
             if column.required and not column.may_be_empty:
-                raise Wrong(EMPTY_BELOW if self.before.get(column.key) else EMPTY)
+                raise CellError(EMPTY_BELOW if self.before.get(column.key) else EMPTY)
             return column.kind.blank
         if cell == spreadsheet.NO_RESULT:
-            raise Wrong(NO_RESULT)
+            raise CellError(NO_RESULT)
         if isinstance(cell, str) and cell[0] == "#" and cell.strip() in _ERRORS:
-            raise Wrong(SPOILT, cell)
+            raise CellError(SPOILT, cell)
         return column.kind.read(cell, written)
 
     def _is_heading(self, row: Sequence[Value]) -> bool:
         """Whether the headings stand here again, as on every printed page."""
         return all(
-            place < len(row) and plain(row[place]) == plain(written.heading)
+            place < len(row) and normalize_heading(row[place]) == normalize_heading(written.heading)
             for _, place, written in self.columns
         )
 

@@ -105,7 +105,7 @@ def _places(heading: list[str], columns: Mapping[str, tuple[str, ...]]) -> dict[
     names = {also.casefold(): name for name, others in columns.items() for also in (name, *others)}
     places: dict[str, int] = {}
     for at, cell in enumerate(heading):
-        name = names.get(text.line(cell).casefold())
+        name = names.get(text.clean_line(cell).casefold())
         if name is not None:
             places.setdefault(name, at)
     return places
@@ -117,7 +117,7 @@ def _heading(name: str, columns: Mapping[str, tuple[str, ...]]) -> str:
 
 
 def _cell(cells: list[str], at: int) -> str:
-    return text.line(cells[at]) if at < len(cells) else ""
+    return text.clean_line(cells[at]) if at < len(cells) else ""
 
 
 def harmless(cell: str) -> str:

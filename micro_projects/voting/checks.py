@@ -194,7 +194,7 @@ def keys() -> Iterator[Finding]:
     for round_, code in _rounds():
         if sealed[round_.id] and _done_with_ballots(round_):
             yield Finding(SECRECY, f"round {code}: {sealed[round_.id]} sealed ballots are kept after opening")
-        if round_.key_destroyed_at is not None and round_keys.is_kept(code):
+        if round_.key_destroyed_at is not None and round_keys.has_private_key(code):
             yield Finding(SECRECY, f"round {code}: its private key was destroyed, yet it is there")
         if round_.state in rules.RUNNING and round_keys.is_lost(round_):
             yield Finding("keys", f"round {code}: the key of its ballots is not there; it can only be voided")

@@ -12,7 +12,7 @@ from flask.cli import with_appcontext
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.opening import import_actions, import_chain, recounting
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries, rules
@@ -100,8 +100,8 @@ def recount_command(ctx: click.Context, code: str) -> None:
 
 
 def _actor(login: str) -> Actor:
-    account = found(people.account(login), rules.NO_ACCOUNT, login=login)
-    return found(people.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
+    account = require_found(people.account(login), rules.NO_ACCOUNT, login=login)
+    return require_found(people.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
 
 
 def _refuse(ctx: click.Context, what: str, no: Refused) -> None:

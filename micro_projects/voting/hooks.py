@@ -40,7 +40,7 @@ from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web import context
 from micro_projects.web.formatting import last_minute, moment
-from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 ADOPT = N_("同意确认%(round)s按公布的规则计出的投票结果。")
 ADOPT_WITH = N_(
@@ -80,8 +80,8 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
             AgendaDue(
                 round_.ref,
                 round_.code,
-                say(N_("确认%(round)s的投票结果"), round=round_.code),
-                say(ADOPT if known is None else ADOPT_WITH, **facts),
+                build_message(N_("确认%(round)s的投票结果"), round=round_.code),
+                build_message(ADOPT if known is None else ADOPT_WITH, **facts),
                 round_.frozen_hash,
             )
         )
@@ -105,8 +105,10 @@ def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
             AgendaDue(
                 round_.ref,
                 round_.code,
-                say(N_("作废%(round)s"), round=round_.code),
-                say(VOID_COUNCIL if round_.without_vote else VOID, round=round_.code, ground=ground),
+                build_message(N_("作废%(round)s"), round=round_.code),
+                build_message(
+                    VOID_COUNCIL if round_.without_vote else VOID, round=round_.code, ground=ground
+                ),
             )
         )
     return found
@@ -130,8 +132,10 @@ def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
                     AgendaDue(
                         Subject("proposal", line.project.proposal_id),
                         line.project.code,
-                        say(N_("决议提案“%(title)s”"), title=line.project.title),
-                        say(N_("同意把提案%(code)s“%(title)s”列入本年度实施，费用%(cost)s。"), **facts),
+                        build_message(N_("决议提案“%(title)s”"), title=line.project.title),
+                        build_message(
+                            N_("同意把提案%(code)s“%(title)s”列入本年度实施，费用%(cost)s。"), **facts
+                        ),
                         line.project.text_hash,
                     )
                 )

@@ -113,13 +113,13 @@ def _job(
 
 
 def _to_open(round_: Round) -> datetime | None:
-    if round_.keepers and round_keys.is_kept(round_.code):
+    if round_.keepers and round_keys.has_private_key(round_.code):
         return None  # its keepers first take the key away (keepers.jobs)
     return round_.opens_at if round_.resolve_by == "residents" else None
 
 
 def _to_unseal(round_: Round) -> datetime | None:
-    if not round_keys.is_kept(round_.code) or round_keys.is_lost(round_):
+    if not round_keys.has_private_key(round_.code) or round_keys.is_lost(round_):
         return None  # until two keepers gave theirs back, or it is voided
     by_residents = round_.resolve_by == "residents" and round_.ballots is None
     return round_.state_since if by_residents else None

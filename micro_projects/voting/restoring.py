@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.delivery import actions as delivery
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people import queries as people
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
@@ -13,7 +13,7 @@ from micro_projects.voting.reconciliation.actions import move_void
 from micro_projects.voting.rounds import keys, queries, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.telling import RESULT_IS_NEWS
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 AGAIN = N_(
     "%(place)s的居民投票：系统恢复到了%(since)s的备份，之后投的、改的票没有留下。那以后投过的，请在截止前再投一次。"
@@ -41,9 +41,9 @@ def _tell(round_: Round, since: dict[str, str], now: datetime) -> None:
     """The whole roll, for who had voted before may have changed their ballot; not once nobody can cast any more."""
     url, place = f"/rounds/{round_.code}", queries.place_of(round_)
     staff = {one.person_id for one in people.holders(round_.path, now, ("worker", "moderator"))}
-    send(staff, say(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)
+    send_notification(staff, build_message(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)
     if round_.opens_at <= now and (round_.extended_from is None or now < round_.closes_at):
-        words = say(AGAIN_BUT_PAPER if round_.on_paper else AGAIN, place=place.name, since=since)
+        words = build_message(AGAIN_BUT_PAPER if round_.on_paper else AGAIN, place=place.name, since=since)
         delivery.announce(
             place, round_.ref, f"restored-{now:%Y%m%d%H%M}", words, url, now + RESULT_IS_NEWS, now
         )

@@ -15,7 +15,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.voting.freezing.queries import lacks_money, roll_until
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.opening import progress
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -139,7 +139,7 @@ def _vote(round_: Round, state: str, now: datetime) -> Step:
         text = _("名册上有 %(roll)s 户，每户一张选票。", roll=round_.roll_size)
     elif state != "done":
         text = _("名册上的 %(roll)s 人都可以投。", roll=round_.roll_size)
-    return Step(_("居民投票"), state, text, ends=closing(round_, now))
+    return Step(_("居民投票"), state, text, ends=get_closing_time(round_, now))
 
 
 def _reconcile(round_: Round, state: str) -> Step:
@@ -151,7 +151,12 @@ def _reconcile(round_: Round, state: str) -> Step:
 def _count(round_: Round, state: str) -> Step:
     if state == "done":
         return Step(_("开票和计票"), state, at=round_.opened_at)
-    if round_.keepers and state == "now" and not round_keys.is_kept(round_.code) and not round_.opened_at:
+    if (
+        round_.keepers
+        and state == "now"
+        and not round_keys.has_private_key(round_.code)
+        and not round_.opened_at
+    ):
         return Step(_("开票和计票"), state, _("等两个保管人交回开票钥匙的份额。"))
     if state == "now" and (explained := progress.read(round_.code)):
         done, many = explained

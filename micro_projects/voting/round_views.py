@@ -13,17 +13,17 @@ from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots.forms import VoidForm
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.freezing.queries import review_until
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.paper import specimen as printing
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import pages, queries, rules, void_queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import words
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.pdf import documents
 from micro_projects.web.preview import publish
 
@@ -39,10 +39,10 @@ def index(place: str, year: int) -> Any:
         place=community,
         year=year,
         rounds=rounds,
-        closes={one.id: closing(one, now()) for one in rounds},
+        closes={one.id: get_closing_time(one, now()) for one in rounds},
         pages=pages,
-        may_group=may(me_or_none(), "ballot.group", community.id, community.path),
-        may_simulate=may(me_or_none(), "round.simulate", community.id, community.path),
+        may_group=may(get_actor_or_none(), "ballot.group", community.id, community.path),
+        may_simulate=may(get_actor_or_none(), "round.simulate", community.id, community.path),
     )
 
 
@@ -54,13 +54,13 @@ def round_page(code: str) -> Any:
 
 
 def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
-    actor = me_or_none()
+    actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
     waiting = round_course.waiting(round_)
     motion = waiting.motion if round_.state in rules.RUNNING else None
     needs_consent = motion is not None and void_queries.needs_consent(round_, motion)
     if motion is not None:
-        shows(motion.id)
+        record_version(motion.id)
     steps = round_course.course(round_, by_channel, waiting, now())
     lines = queries.projects(round_.id)
     staying, again = round_course.after_void(round_)
@@ -71,7 +71,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         round=round_,
         pages=pages,
         at=now(),
-        closes=closing(round_, now()),
+        closes=get_closing_time(round_, now()),
         crumbs=pages.breadcrumbs(round_),
         lines=lines,
         map=ballot_map.on_page(lines),
@@ -97,7 +97,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         lot=queries.tie_lot(round_.id) if round_.state == "reconciled" else None,
         motion=motion,
         form=form,
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         may_ask=motion is None
         and round_.state in rules.RUNNING
         and not round_.imported
@@ -111,7 +111,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
 @allow("round.read")
 def specimen(code: str) -> Any:
     """The ballot's specimen on paper."""
-    return documents.printed(lambda: printing.specimen(queries.round_or_404(code)), f"{code}-ballot")
+    return documents.send_pdf(lambda: printing.specimen(queries.round_or_404(code)), f"{code}-ballot")
 
 
 @bp.post("/rounds/<code>/void")
@@ -119,7 +119,7 @@ def specimen(code: str) -> Any:
 def ask_void(code: str) -> Any:
     """Move that the round be voided."""
     round_, form = queries.round_or_404(code), VoidForm()
-    by = me()
+    by = get_actor()
     return handle_form(
         form,
         lambda at: result_actions.ask_void(by, round_, form.ground.data, form.reason.data, at),
@@ -133,7 +133,7 @@ def ask_void(code: str) -> Any:
 @allow("round.consent_void")
 def consent_void(code: str) -> Any:
     """The district agrees to a second void."""
-    round_, by = queries.round_or_404(code), me()
+    round_, by = queries.round_or_404(code), get_actor()
     with publish() as at:
         motion = void_queries.request_or_refuse(round_.id)
         require_unchanged(motion.id)

@@ -17,7 +17,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import TO_PRINT
 from micro_projects.voting.entry import queries as entry_queries
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
@@ -36,7 +36,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     rounds = db.session.execute(*_rounds(actor)).all()
     voting = {row[0].id: row[0] for row in rounds if row[0].state != "entering"}
     found = [
-        DeskItem(what, endpoint, {"code": round_.code}, closing(round_, now), {"round": round_.code})
+        DeskItem(what, endpoint, {"code": round_.code}, get_closing_time(round_, now), {"round": round_.code})
         for round_, letters, ballots, booth in rounds
         if round_.id in voting
         for channel, waits, what, endpoint in (

@@ -32,7 +32,7 @@ _here = threading.local()
 
 
 @contextmanager
-def seat() -> Iterator[None]:
+def acquire_slot() -> Iterator[None]:
     """Hold a seat; within one that this thread holds already it is the same. Refused (503) when all are taken."""
     if getattr(_here, "seated", False):
         yield

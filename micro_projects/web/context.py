@@ -26,13 +26,13 @@ def real_now() -> datetime:
     return real_time(current_app.extensions["clock"])
 
 
-def me() -> Actor:
+def get_actor() -> Actor:
     """The signed-in person. Call only behind `allow`."""
     actor: Actor = current_user.actor
     return actor
 
 
-def me_or_none() -> Actor | None:
+def get_actor_or_none() -> Actor | None:
     """The signed-in person, if somebody is."""
     user = _user()
     return user.actor if user.is_authenticated else None

@@ -6,13 +6,13 @@ from typing import Any
 
 from werkzeug.routing import IntegerConverter, Map
 
-from micro_projects.kernel.text import narrowed
+from micro_projects.kernel.text import normalize_width
 
 LARGEST = 2**31 - 1
 """What the narrowest column of a number holds."""
 
 
-def whole(typed: str) -> int | None:
+def parse_integer(typed: str) -> int | None:
     """A whole number written in plain digits; None when it is none, or larger than any column."""
     if typed.isascii() and typed.isdigit() and len(typed) < 11 and int(typed) <= LARGEST:
         return int(typed)
@@ -21,7 +21,7 @@ def whole(typed: str) -> int | None:
 
 def as_typed(typed: str) -> int | None:
     """The same of what a person typed: also in the wide digits of a Chinese keyboard, or with spaces around it."""
-    return whole(narrowed(typed).strip())
+    return parse_integer(normalize_width(typed).strip())
 
 
 def within_reach(number: int | None) -> int | None:

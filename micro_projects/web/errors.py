@@ -97,20 +97,22 @@ _DAMAGED = frozenset({sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB})
 _BY_STATUS = {404: NOT_FOUND, 405: WRONG_METHOD, 413: TOO_LARGE}
 
 
-def words(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
+def translate_refusal(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
     """Why and what next, in the request's language, facts filled in."""
     shown = {name: _shown(name, value) for name, value in facts.items()}
     return _fill(_(refusal.why), shown), _fill(_(refusal.next), shown)
 
 
-def line(refused: Refused) -> str:
+def format_refusal(refused: Refused) -> str:
     """The same of one that was raised, as one line: for beside a form."""
-    return (" " if language() == "en" else "").join(filter(None, words(refused.refusal, refused.facts)))
+    return (" " if language() == "en" else "").join(
+        filter(None, translate_refusal(refused.refusal, refused.facts))
+    )
 
 
-def lines(refused: Refused | None) -> list[str]:
+def format_refusal_lines(refused: Refused | None) -> list[str]:
     """That line as the forms' macros take it (`extra`); nothing when nothing was refused."""
-    return [line(refused)] if refused else []
+    return [format_refusal(refused)] if refused else []
 
 
 _BEGINNINGS = frozenset({"starts", "opens", "due", "since"})
@@ -133,7 +135,7 @@ def _fill(text: str, facts: dict[str, Any]) -> str:
 
 def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Response | str, int]:
     """The response that says a refusal."""
-    why, then = words(refusal, facts or {})
+    why, then = translate_refusal(refusal, facts or {})
     if request.path.startswith("/api/") or request.accept_mimetypes.best == PROBLEM:
         problem = jsonify(
             type=f"urn:micro-projects:refusal:{refusal.code}", title=why, detail=then, status=refusal.status

@@ -14,11 +14,11 @@ from flask import Flask, Response, g, make_response, redirect, render_template, 
 
 from micro_projects.kernel.pii import without_identity
 from micro_projects.kernel.refusal import Refused
-from micro_projects.kernel.text import prose
-from micro_projects.web.errors import PROBLEM, SIGNED_OUT, answer, lines, words
+from micro_projects.kernel.text import clean_paragraphs
+from micro_projects.web.errors import PROBLEM, SIGNED_OUT, answer, format_refusal_lines, translate_refusal
 from micro_projects.web.forms import Form, long_names, mistakes, said_wrong
 from micro_projects.web.security import pressed_here
-from micro_projects.web.transactions import ACTED, pressed
+from micro_projects.web.transactions import ACTED, begin_form_write
 
 T = TypeVar("T")
 A = TypeVar("A")
@@ -62,7 +62,7 @@ def handle_form(
     then: str | Callable[[T], Any],
     *,
     ahead: Callable[[], object] | None = None,
-    within: Within = pressed,
+    within: Within = begin_form_write,
 ) -> Any:
     """Do one act with what a form brought.
 
@@ -84,8 +84,8 @@ def handle_form(
     except Refused as refused:
         if request.accept_mimetypes.best == PROBLEM:
             raise
-        why, _then = words(refused.refusal, refused.facts)
-        return _again(partial(page, refused), refused.refusal.status, [why], lines(refused))
+        why, _then = translate_refusal(refused.refusal, refused.facts)
+        return _again(partial(page, refused), refused.refusal.status, [why], format_refusal_lines(refused))
     after = then if isinstance(then, str) else then(done)
     return redirect(after, 303) if isinstance(after, str) else after
 
@@ -129,9 +129,9 @@ def _written() -> Iterator[tuple[str, str]]:
     others = set() if known else long_names()
     for name, typed in request.form.items():
         if name in known:
-            yield known[name].label.text, prose(typed)
+            yield known[name].label.text, clean_paragraphs(typed)
         elif (_USUAL.fullmatch(name) or name.rpartition("-")[2] in others) and not _CHOICE.fullmatch(typed):
-            yield "", prose(typed)
+            yield "", clean_paragraphs(typed)
 
 
 def _would_be_lost() -> bool:

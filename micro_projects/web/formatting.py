@@ -83,7 +83,7 @@ def change(value: Money) -> str:
     return f"+{value}" if value > ZERO else str(value)
 
 
-def named(place: Any) -> str:
+def get_place_name(place: Any) -> str:
     """What a place is called in the reader's language."""
     english = getattr(place, "name_en", "") if language() == "en" else ""
     return str(english or place.name)
@@ -91,7 +91,7 @@ def named(place: Any) -> str:
 
 def init(app: Flask) -> None:
     """Make them template filters."""
-    app.add_template_filter(named, "named")
+    app.add_template_filter(get_place_name, "named")
     app.add_template_filter(money, "money")
     app.add_template_filter(change, "change")
     app.add_template_filter(moment, "moment")

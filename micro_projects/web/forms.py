@@ -26,7 +26,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import formatting
 from micro_projects.web.context import now
-from micro_projects.web.errors import line
+from micro_projects.web.errors import format_refusal
 from micro_projects.web.i18n.locale import LOCALES, catalogue, language
 
 YEARS_AHEAD = {datetime: 1, date: 6}
@@ -115,21 +115,21 @@ def _messages(spoken: str) -> NullTranslations:
 
 
 def _line(value: Any) -> Any:
-    return text.line(value) if isinstance(value, str) else _no_file(value)
+    return text.clean_line(value) if isinstance(value, str) else _no_file(value)
 
 
-def narrow(value: Any) -> Any:
+def to_half_width(value: Any) -> Any:
     """A filter for what is written in ASCII, as codes and numbers are: a Chinese keyboard may make it wide."""
-    return _line(text.narrowed(value) if isinstance(value, str) else value)
+    return _line(text.normalize_width(value) if isinstance(value, str) else value)
 
 
 def capitals(value: Any) -> Any:
     """The same for a code that has no small letters."""
-    return narrow(value.upper() if isinstance(value, str) else value)
+    return to_half_width(value.upper() if isinstance(value, str) else value)
 
 
 def _prose(value: Any) -> Any:
-    return text.prose(value) if isinstance(value, str) else _no_file(value)
+    return text.clean_paragraphs(value) if isinstance(value, str) else _no_file(value)
 
 
 def _no_file(value: Any) -> Any:
@@ -149,7 +149,7 @@ class RowsField(TextAreaField):  # type: ignore[misc]  # the library has no type
 _CLEANERS = (
     ((PasswordField, RowsField), _as_typed),
     (TextAreaField, _prose),
-    (TelField, narrow),
+    (TelField, to_half_width),
     (StringField, _line),
 )
 
@@ -170,7 +170,7 @@ def required(message: Any = None) -> DataRequired:
     return _Required(message or _l("请填写这一项。"))
 
 
-def chosen(message: Any = None) -> InputRequired:
+def require_choice(message: Any = None) -> InputRequired:
     """One must be chosen."""
     return InputRequired(message or _l("请选择一项。"))
 
@@ -180,12 +180,12 @@ def at_most(n: int) -> Length:
     return Length(max=n, message=_l("最多 %(max)d 个字。"))
 
 
-def public(_form: Any, field: Field) -> None:
+def reject_personal_numbers(_form: Any, field: Field) -> None:
     """For words that everybody will read, at once or later: they hold nobody's mobile or identity number."""
     try:
-        pii.require_none(field.data or "")
+        pii.require_no_personal_numbers(field.data or "")
     except Refused as refused:
-        raise ValidationError(line(refused)) from refused
+        raise ValidationError(format_refusal(refused)) from refused
 
 
 def between(field: Field, first: datetime, last: datetime) -> None:
@@ -226,7 +226,7 @@ class MoneyField(Field):  # type: ignore[misc]  # the library has no types
             ) from refused
 
 
-__all__ = ["Form", "MoneyField", "StopValidation", "ValidationError", "at_most", "chosen", "required"]
+__all__ = ["Form", "MoneyField", "StopValidation", "ValidationError", "at_most", "require_choice", "required"]
 
 
 class FileOrRows:

@@ -18,7 +18,7 @@ from flask import current_app, has_request_context, request
 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import ACTED, act
+from micro_projects.web.transactions import ACTED, begin_write
 
 S = TypeVar("S")
 T = TypeVar("T")
@@ -96,7 +96,7 @@ def _act(wishes: list[_Wish], do: Callable[[Sequence[Any], datetime], Sequence[A
     """All in one; when that fails before it is written, each alone, so that nobody fails for another's sake."""
     doing = False
     try:
-        with act(shared=True) as at:
+        with begin_write(shared=True) as at:
             doing = True
             answers = do([one.sent for one in wishes], at)
             doing = False

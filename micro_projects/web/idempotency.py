@@ -78,7 +78,7 @@ def was_done(now: datetime) -> bool:
     return bool(numbered) and (_is_known(PAGE, now) or _is_known(WORDS, now))
 
 
-def taken_back() -> None:
+def forget_submissions() -> None:
     """This browser takes away what a form added: the same words after that are meant anew."""
     session[_ANEW] = secrets.token_urlsafe(6)
 

@@ -14,7 +14,7 @@ from wtforms.validators import ValidationError
 
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Kind, Note, Read, Table
-from micro_projects.tables.columns import Written, Wrong
+from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.rows import Fault
 
 FIRST = 5
@@ -24,7 +24,7 @@ MOST_ASKED = 30
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class ColumnQuestions:
     """Headings that the program does not know, and what a person may say that they are."""
 
     headings: Sequence[str]
@@ -35,16 +35,16 @@ class Asked:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class ImportPreview:
     """The beginning of a table as it was understood, before it is taken over."""
 
     headings: list[str]
     rows: list[tuple[int, list[str]]]
     notes: list[str]
-    asked: Asked | None = None
+    asked: ColumnQuestions | None = None
 
 
-def shown(read: Read, table: Table, said: Mapping[str, str] | None = None) -> Shown:
+def build_preview(read: Read, table: Table, said: Mapping[str, str] | None = None) -> ImportPreview:
     """The first rows by column, and what a person should know."""
     columns = [column for column in table.columns if column.key in read.written]
     rows = [
@@ -52,10 +52,12 @@ def shown(read: Read, table: Table, said: Mapping[str, str] | None = None) -> Sh
         for row in read.rows[:FIRST]
     ]
     notes = [note(one) for one in read.notes]
-    return Shown([column.heading for column in columns], rows, notes, asked(table, read, said or {}))
+    return ImportPreview(
+        [column.heading for column in columns], rows, notes, build_column_questions(table, read, said or {})
+    )
 
 
-def told(table: Table) -> dict[str, str]:
+def read_column_choices(table: Table) -> dict[str, str]:
     """What the person said that columns are: heading → key, or nothing where it is left out."""
     keys = {"", *(column.key for column in table.columns)}
     said = zip(request.form.getlist("heading"), request.form.getlist("column"), strict=False)
@@ -91,11 +93,13 @@ class HasUnread(Protocol):
         """Those that were not."""
 
 
-def asked(table: Table, found: HasUnread | Refused, said: Mapping[str, str]) -> Asked | None:
+def build_column_questions(
+    table: Table, found: HasUnread | Refused, said: Mapping[str, str]
+) -> ColumnQuestions | None:
     """What is left to be said of a file's columns; nothing when every heading was understood."""
     unread = found.facts.get("headings", ()) if isinstance(found, Refused) else found.unread
     headings = list(dict.fromkeys((*said, *unread)))[:MOST_ASKED]
-    return Asked(headings, [(c.key, c.heading) for c in table.columns], said) if headings else None
+    return ColumnQuestions(headings, [(c.key, c.heading) for c in table.columns], said) if headings else None
 
 
 def fault(fault: Fault) -> str:
@@ -127,8 +131,8 @@ class Reads:
             return
         heading = str(field.label.text)
         try:
-            field.data = self.kind.read(field.data, Written(heading, typed=True))
-        except Wrong as wrong:
+            field.data = self.kind.read(field.data, ColumnFormat(heading, typed=True))
+        except CellError as wrong:
             raise ValidationError(_filled(wrong.why, {"column": heading, **wrong.facts})) from wrong
 
 

@@ -22,14 +22,14 @@ CHANGED = Refusal(
 )
 
 
-def shows(what: int | str) -> None:
+def record_version(what: int | str) -> None:
     """The page that is going to be drawn shows this."""
-    g.shown = mark(what)
+    g.shown = hash_version(what)
 
 
 def is_unchanged(what: int | str) -> bool:
     """Whether the form's page showed this. Programs, which name none, mean what is there."""
-    return request.form.get(SHOWN, mark(what)) == mark(what)
+    return request.form.get(SHOWN, hash_version(what)) == hash_version(what)
 
 
 def require_unchanged(what: int | str) -> None:
@@ -40,7 +40,7 @@ def require_unchanged(what: int | str) -> None:
     require(same, CHANGED)
 
 
-def mark(what: int | str) -> str:
+def hash_version(what: int | str) -> str:
     """What a form sends as `SHOWN`. In a list each button has its own."""
     return hashlib.sha256(str(what).encode()).hexdigest()[:10]
 

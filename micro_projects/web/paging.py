@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar
 
 from flask import request
 
-from micro_projects.web.converters import whole
+from micro_projects.web.converters import parse_integer
 
 SIZE = 30
 Row = TypeVar("Row")
@@ -37,4 +37,4 @@ def after(name: str = "after") -> str:
 def after_id(name: str = "after") -> int:
     """The id asked for in the address; 0 from the start or when it is no number."""
     typed = after(name)
-    return whole(typed) or 0
+    return parse_integer(typed) or 0

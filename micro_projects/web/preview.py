@@ -22,11 +22,11 @@ from itsdangerous import BadSignature, URLSafeTimedSerializer
 from micro_projects.kernel import canonical, pii, text
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.i18n.messages import Sentence
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE
 from micro_projects.web.security import referring_path, same_site
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
 """Fields of the page that shows: the digest, the button that goes back, the page one came from."""
@@ -135,7 +135,7 @@ def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
     would: list[WouldPublish] = []
     token = _collected.set(would)
     try:
-        with act(once=PAGE) as at:
+        with begin_write(once=PAGE) as at:
             yield at
             _without_numbers(would)
             digest = digest_of(tuple(would))
@@ -150,11 +150,13 @@ def _without_numbers(would: Sequence[WouldPublish]) -> None:
     typed = [one for name, said in request.form.items() if name not in _OURS for one in pii.numbers(said)]
     if typed:
         public = pii.bare(canonical.dump([one.told() for one in would]).decode())
-        pii.require_none(*(number for number in typed if number in public))
+        pii.require_no_personal_numbers(*(number for number in typed if number in public))
 
 
 def _were_read(would: Sequence[WouldPublish], read: Sequence[str]) -> bool:
-    return [text.prose(one.sentence.chinese()) for one in would] == [text.prose(line) for line in read]
+    return [text.clean_paragraphs(one.sentence.chinese()) for one in would] == [
+        text.clean_paragraphs(line) for line in read
+    ]
 
 
 # -- files sent with the first press are not asked for again ---------------------------------------------
@@ -188,7 +190,7 @@ def _signer() -> URLSafeTimedSerializer:
 
 
 def _who() -> str | None:
-    person = me_or_none()
+    person = get_actor_or_none()
     return str(person.person_id) if person else None
 
 

@@ -21,14 +21,14 @@ LIFE = timedelta(minutes=15)
 _KEY, _WHICH = "handed", "n"
 
 
-def hand(at: str, value: Any, now: datetime) -> str:
+def store_secret(at: str, value: Any, now: datetime) -> str:
     """Keep a few words or codes for the page at `at`; an address of it that never shows what is handed later."""
     said = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
     session[_KEY] = _box().encrypt(said, encoder=URLSafeBase64Encoder).decode()
     return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the box begins with its nonce
 
 
-def handed(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
+def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
     """What was last kept, if it is for that address and not older than `life`."""
     box = str(session.get(_KEY, ""))
     if not box.startswith(request.args.get(_WHICH, "")):
@@ -48,7 +48,7 @@ def by_browser() -> bool:
 
 def take_back(at: str, now: datetime) -> None:
     """Somebody else may come next."""
-    if handed(at, now, None) is not None:
+    if read_secret(at, now, None) is not None:
         del session[_KEY]
 
 

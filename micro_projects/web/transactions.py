@@ -27,7 +27,7 @@ ACTED = "micro_projects.acted"
 
 
 @contextmanager
-def act(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
+def begin_write(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
     """One act of the procedure: ``with act() as now:`` around one action.
 
     Commits at the end; a `Refused` or any error rolls everything back. Rows loaded before are read
@@ -36,7 +36,7 @@ def act(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
     """
     with write_transaction(db.session(), shared=shared):
         at = now()
-        require(leapt(current_app) is None, CLOCK_LEAPT)
+        require(measure_clock_jump(current_app) is None, CLOCK_LEAPT)
         if once:
             require_new(once, at)
         yield at
@@ -44,27 +44,27 @@ def act(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
         request.environ[ACTED] = True  # whatever fails from here on, this is done: no page may say otherwise
 
 
-def adding() -> AbstractContextManager[datetime]:
+def begin_create() -> AbstractContextManager[datetime]:
     """`act()` for what adds something by a form: sent again, it is there once."""
-    return act(once=WORDS)
+    return begin_write(once=WORDS)
 
 
-def pressed() -> AbstractContextManager[datetime]:
+def begin_form_write() -> AbstractContextManager[datetime]:
     """`act()` for any other form: what one page sends twice is done once."""
-    return act(once=PAGE)
+    return begin_write(once=PAGE)
 
 
 @contextmanager
-def counting() -> Iterator[datetime]:
+def begin_attempt() -> Iterator[datetime]:
     """`act()` that counts a try: what the form asks for is not written by it, and no page may say so."""
     first = has_request_context() and ACTED not in request.environ
-    with act() as at:
+    with begin_write() as at:
         yield at
     if first:
         del request.environ[ACTED]
 
 
-def leapt(app: Flask) -> timedelta | None:
+def measure_clock_jump(app: Flask) -> timedelta | None:
     """By how much the machine's clock has leapt, so that nothing can be done by it; None when it is believed."""
     steady: Steady | None = app.extensions.get("steady")
     return steady.leapt(app.extensions["clock"].now()) if steady else None

@@ -15,7 +15,7 @@ from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import open_round
 from support.databases import Databases
 from support.voting import Story
@@ -61,9 +61,9 @@ def entry(story: Story) -> int:
 def tablet(story: Story) -> tuple[str, str]:
     """The tablet's address and a one-time code."""
     worker, round_ = story.actor("worker1"), story.round
-    with act() as now:
+    with begin_write() as now:
         shift = booth_actions.open_shift(worker, round_, "南门岗亭旁", round_.opens_at, round_.closes_at, now)
-    with act() as now:
+    with begin_write() as now:
         given = booth_actions.check_in(worker, round_, shift, entry(story), now)
     return f"/booth/{shift.token}", given.code
 
@@ -150,8 +150,8 @@ def test_without_scripts_the_tablet_works_and_goes_back_by_itself(
 
 
 def test_the_square_code_fills_itself_in_and_leaves_no_trace(page: Page, story: Story) -> None:
-    code = base32.drawn(18)
-    with act() as now:
+    code = base32.generate_code(18)
+    with begin_write() as now:
         code_actions.issue(story.actor("worker1"), story.round, {entry(story): code}, now)
     asked: list[str] = []
     page.on("request", lambda request: asked.append(f"{request.url} {request.headers.get('referer', '')}"))

@@ -146,8 +146,8 @@ def world(app: Flask, founded: Founded) -> World:
     from micro_projects.disclosure.log.models import ContentPart
     from micro_projects.disclosure.signing.signer import sign_due
     from micro_projects.extensions import db
-    from micro_projects.web.i18n.messages import say
-    from micro_projects.web.transactions import act
+    from micro_projects.web.i18n.messages import build_message
+    from micro_projects.web.transactions import begin_write
 
     with app.app_context():
         place = founded.place()
@@ -155,16 +155,16 @@ def world(app: Flask, founded: Founded) -> World:
         photo = {"photo-1": ("image/jpeg", bytes(range(256)) * 20), "name-1": ("text/plain", "王某".encode())}
         made = World(app, current_log().size)
         while (size := current_log().size) < made.now:
-            with act() as now:
+            with begin_write() as now:
                 if size == made.now - 1:
                     facts = REDACTION | {"index": made.cut, "appeal_until": now.isoformat()}
-                    disclose("redaction", say("遮盖了一个名字"), **where, at=now, facts=facts)
+                    disclose("redaction", build_message("遮盖了一个名字"), **where, at=now, facts=facts)
                     cut = db.session.get_one(ContentPart, (current_log().id, made.cut, "name-1"))
                     cut.salt = cut.body = None
                 else:
                     disclose(
                         "notice.posted",
-                        say("第%(n)s句话", n=size),
+                        build_message("第%(n)s句话", n=size),
                         **where,
                         at=now,
                         facts=POSTED,

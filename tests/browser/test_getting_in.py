@@ -10,7 +10,7 @@ from micro_projects.community.people import actions as people
 from micro_projects.community.people.activation import actions
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -21,7 +21,7 @@ OWN = "三只猫坐在旧沙发上看雨停"
 
 
 def test_scanned_chosen_seen_and_in(page: Page, app: Flask) -> None:
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         person = people.add_person(CLOCK_ACTOR, "何新来", at, in_full=True)
         drawn = actions.draw([person.id])
         actions.put_in_force(CLOCK_ACTOR, places.place("FT-LH").id, drawn, at)

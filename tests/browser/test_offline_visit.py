@@ -22,7 +22,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import axe
 from support.browser import OLDER
 from support.founded import PASSWORD
@@ -184,7 +184,7 @@ def test_what_comes_too_late_stays_on_the_phone_and_becomes_a_visit(
     photo(phone, "photo", "alt", "装好的座椅")
     send(phone)
     said(phone, "等有网络时自动发出")
-    with act() as now:
+    with begin_write() as now:
         other, one = works.as_(works.seated()[1]), projects.milestone(works.project.id, 1)
         milestone_actions.inspect(other, works.project, one, True, "", now)
     line.restore()
@@ -281,7 +281,7 @@ def test_whose_seat_is_gone_reads_why(works: Watched, phone: Page, line: Line) -
     phone.fill("[name=text]", "最后一次")
     send(phone)
     said(phone, "等有网络时自动发出")
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
     line.restore()
     said(phone, "提交失败")

@@ -13,7 +13,7 @@ from micro_projects.demo.founding import found
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.voting.paper.models import PaperEntry
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import axe, papers
 from support.voting import Story
 
@@ -28,7 +28,7 @@ pytestmark = pytest.mark.slow
 def serials(app: Flask, clock: ManualClock) -> list[str]:
     """The box of a closed round: four ballots."""
     with app.app_context():
-        with act() as now:
+        with begin_write() as now:
             founded = found(now, hash_password(PASSWORD))
         story = Story(app, clock, founded)
         story.open_cycle(min_turnout=0)

@@ -228,9 +228,9 @@ def test_a_press_whose_answer_was_lost_is_not_said_to_be_unsent(council: Council
 
 def open_on_another_device(council: Council) -> None:
     from micro_projects.deliberation.council.sessions import actions
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
-    with act() as now:
+    with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
 
 

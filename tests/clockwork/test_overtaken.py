@@ -20,7 +20,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import MOST_ROUNDS, done_work, tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.overtaken import carry_out, job_of, overtaken
 
 pytestmark = [
@@ -38,13 +38,13 @@ def story(inside, clock, founded) -> Story:
 
 def test_a_draft_submitted_in_the_last_second_does_not_lapse(story):
     proposal = story.draft()
-    with act() as now:
+    with begin_write() as now:
         actions.show_similar(story.as_("resident01"), proposal, now)
     ends = cycles.phases(story.cycle_id)["proposing"].ends_at
     story.clock.move_to(ends)
 
     def submit():
-        with act():  # it had its turn a second ago, and is written only now
+        with begin_write():  # it had its turn a second ago, and is written only now
             actions.submit(story.as_("resident01"), proposal, ends - timedelta(seconds=1))
 
     overtaken(story.app, "proposal.lapse_draft", submit)
@@ -57,7 +57,7 @@ def test_of_two_screenings_only_the_one_still_owed_is_called_late(story):
     story.clock.forward(timedelta(days=30))
 
     def screen():
-        with act() as now:
+        with begin_write() as now:
             screening_actions.screen(story.as_("officer"), proposal, True, None, "形式要件齐备。", now)
 
     assert overtaken(story.app, "proposal.screening_overdue", screen) == 1
@@ -65,12 +65,12 @@ def test_of_two_screenings_only_the_one_still_owed_is_called_late(story):
 
 def test_an_answered_question_is_not_disclosed_as_unanswered(story):
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         question = question_actions.ask(story.as_("resident05"), proposal, "officer", "谁来管？", now)
     story.clock.move_to(question.answer_by)
 
     def answer():
-        with act() as now:
+        with begin_write() as now:
             question_actions.answer(story.as_("officer"), question, proposal, "物业", now)
 
     assert overtaken(story.app, "deliberation.answer_late", answer) == 0
@@ -81,7 +81,7 @@ def test_opinions_are_not_called_late_on_what_was_just_withdrawn(story):
     story.clock.forward(timedelta(days=30))
 
     def withdraw():
-        with act() as now:
+        with begin_write() as now:
             actions.withdraw(story.as_("resident01"), proposal, now)
 
     assert overtaken(story.app, "deliberation.opinion_overdue", withdraw) == 0
@@ -112,7 +112,7 @@ def test_a_session_that_was_just_opened_is_not_adjourned_as_forgotten(inside, cl
     clock.forward(timedelta(days=1))
 
     def open_():
-        with act() as now:
+        with begin_write() as now:
             session_actions.open_session(council.moderator, council.session, now)
 
     overtaken(inside, "session.forgotten", open_)
@@ -121,7 +121,7 @@ def test_a_session_that_was_just_opened_is_not_adjourned_as_forgotten(inside, cl
 
 def leave_the_roll(founded, login: str, at: datetime) -> int:
     person = founded.actor(login, at).id
-    with act() as now:
+    with begin_write() as now:
         people.account(login).closed_at = now
         entry = people.entry_of(person)
         entry.removed_at, entry.removed_reason = now, "搬走"
@@ -133,7 +133,7 @@ def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
     clock.forward(timedelta(days=3 * 365 + 1))
 
     def appoint():
-        with act() as now:
+        with begin_write() as now:
             admin = founded.actor("admin", now)
             people_actions.give_role(admin, founded.place(), person, "worker", now.date(), None, now)
 
@@ -160,8 +160,8 @@ def test_work_is_done_though_others_act_without_a_gap(story):
 
     def looks(at):
         asked.append(at)
-        with act() as now:
-            journal.write(officer, "people.sign_in", None, now)
+        with begin_write() as now:
+            journal.write_audit_entry(officer, "people.sign_in", None, now)
         return job.due(at)
 
     assert carry_out(story.app, replace(job, due=looks), list(job.due(story.now))) == 3

@@ -15,7 +15,7 @@ from micro_projects.community.journal.queries import history
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import RELIED_ON, Unasked, done_work, jobs, tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
@@ -127,7 +127,7 @@ def test_the_command_names_it_in_one_line(founded, environment, unlistable):
 @pytest.mark.unhung
 def test_no_gate_opens_while_it_cannot_be_said_which_notices_must_run_again(inside, founded, clock):
     cycle = opened(founded, clock.now())
-    with act():
+    with begin_write():
         notices.newest(cycle.id, "C1")[0].calendar_version = "99"
     clock.forward(timedelta(days=40))
     with pytest.raises(NoResultFound):

@@ -29,7 +29,7 @@ from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 from support.walker import Walker
@@ -62,7 +62,7 @@ def of(n):
 
 
 def test_what_was_typed_or_scanned_is_told_by_its_form():
-    letter, slip = base32.drawn(18), base32.drawn(12)
+    letter, slip = base32.generate_code(18), base32.generate_code(12)
     assert rules.scanned(f"https://x.cn/vote#{base32.grouped(letter, 3)}").kind == "letter"
     assert rules.scanned(base32.grouped(slip, 4).lower()) == Scanned("slip", slip)
     assert rules.scanned("https://x.cn/proposals/FT-LH-2026-001?a=1") == Scanned(
@@ -92,7 +92,7 @@ def test_so_is_one_without_a_year(code):
 
 def test_a_slip_that_ends_like_a_number_is_a_slip():
     typed = [f"ABCD-EFG{m}-M{n}" for m in range(10) for n in range(100, 1000)]
-    slips = [one for one in typed if base32.is_whole(base32.plain(one), 12)]
+    slips = [one for one in typed if base32.is_valid_code(base32.normalize_code(one), 12)]
     assert {rules.scanned(one).kind for one in slips} == {"slip"}
 
 
@@ -126,7 +126,7 @@ def test_a_worker_searches_opens_and_seconds_in_three_presses(client, story):
 def test_several_found_or_nobody_is_said(client, story):
     sign_in(client)
     entry, _name = of(200)
-    with act():
+    with begin_write():
         db.session.get_one(RollEntry, of(201)[0].id).household = entry.household
     tick(story.app)
     assert f"{COUNTER}/{entry.code}" in client.post(COUNTER, data={"q": entry.household}).text
@@ -207,7 +207,7 @@ def test_of_two_who_fit_a_line_the_other_is_not_ticked_when_one_has_seconded(cli
     code = db.session.scalars(select(Proposal)).one().code
     (first, name), (other, _name) = of(200), of(201)
     client.post(f"{COUNTER}/{first.code}/second", data={"proposal": code})
-    with story.app.test_request_context(), act() as now:
+    with story.app.test_request_context(), begin_write() as now:
         mend_resident(story.as_("worker1"), story.founded.place(), other, Details(name=name), now)
     page = client.post(f"{COUNTER}/seconds/{code}", data={"names": name, "look": "1"}).text
     assert f'value="{other.code}">' in page
@@ -323,7 +323,7 @@ def test_beyond_what_is_listed_the_page_leads_to_the_search(client, story, monke
     assert ("没有列出全部" in page, f'value="{first}"' in page, last in page) == (True, True, False)
     tick(story.app)
     assert f'href="/proposals/{last}"' in client.get(f"/search?q={last}").text
-    with act() as now:
+    with begin_write() as now:
         proposal_actions.second(story.as_("worker1"), proposals.by_code(first), now, entry=of(200)[0])
     page = client.get(at).text
     assert (f'value="{first}"' in page, f'value="{last}"' in page) == (False, True)
@@ -351,7 +351,7 @@ def test_the_notices_and_projects_beyond_those_listed_bring_the_resident_along(
     old = works.born().registered(1).procuring().quoted(contractor1=16_000).project
     new = works.born(who="resident02", title="夜间照明").procuring().quoted(contractor1=16_000).project
     for project in (old, new):
-        with act() as now:
+        with begin_write() as now:
             award(works.as_("officer"), project, contractor_of(works.as_("contractor1").id).id, "合理", now)
     visits, entry = Visits(inside, clock), of(200)[0].code
     whole = {

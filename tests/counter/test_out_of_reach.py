@@ -33,7 +33,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import actions as screening
 from micro_projects.proposals.versions import queries as versions
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
@@ -44,7 +44,7 @@ def story(inside, clock, founded):
 
 
 def never_signs_in(proposal):
-    with act():
+    with begin_write():
         db.session.execute(update(Account).filter_by(person_id=proposal.author_id).values(password_hash=""))
 
 
@@ -61,7 +61,7 @@ def test_a_worker_is_led_to_an_author_who_may_appeal_and_on_to_the_appeal(story,
     if reached_by == "sms":
         assert people.secret(proposal.author_id, "phone")
         counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
-    with act() as now:
+    with begin_write() as now:
         screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
     assert len(asked()) == (0 if reached_by else 1)
     for letter in asked():
@@ -72,16 +72,16 @@ def test_a_worker_is_led_to_an_author_who_may_appeal_and_on_to_the_appeal(story,
 
 def test_the_workers_hear_when_and_where_an_appeal_is_heard(story, inside, clock):
     proposal, visits = story.seconded(), Visits(inside, clock)
-    with act() as now:
+    with begin_write() as now:
         screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
         screening.appeal(story.as_("worker1"), proposal, "物业已经撤场。", now)
     never_signs_in(proposal)
     chair, starts = story.as_("moderator"), story.now + timedelta(days=4)
-    with act() as now:
+    with begin_write() as now:
         session = convening.convene(chair, story.founded.place(), starts, "二楼会议室", now)
-    with act() as now:
+    with begin_write() as now:
         moving.move(chair, session, starts, "一楼大厅", "", "会议室漏水", now)
-    with act() as now:
+    with begin_write() as now:
         convening.cancel(chair, session, "台风", now)
     at_counter = f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
     assert [one.url for one in asked()] == [at_counter] * 3
@@ -103,7 +103,7 @@ def test_the_workers_hear_of_an_author_who_must_amend(story):
     proposal = story.screened()
     never_signs_in(proposal)
     story.pass_days(8)
-    with act() as now:
+    with begin_write() as now:
         notice = newest(proposal, "D1")
         calls("objection_upheld", "proposal", proposal.id, notice, "substance", story.as_("officer2"), now)
     assert ["修改文本" in one.msgid for one in asked()] == [True]
@@ -115,10 +115,10 @@ def test_a_merge_is_passed_on_and_its_text_is_the_authors_whoever_entered_it(sto
     first, second = proposals.by_id(first.id), proposals.by_id(second.id)
     for one in (first, second):
         never_signs_in(one)
-    with act() as now:
+    with begin_write() as now:
         offer = texts.offer_merge(story.as_("worker1"), first, [second], TEXT, now)
     assert [OTHER.title in one.facts for one in asked()] == [True]
-    with act() as now:
+    with begin_write() as now:
         texts.answer_merge(story.as_("worker1"), offer, second, True, now)
     assert [line.version.made_by for line in versions.of(first.id)] == [first.author_id] * 2
 
@@ -140,10 +140,10 @@ def test_the_workers_hear_of_an_objector_who_may_appeal_but_not_who_it_is(story)
 def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(story, inside, clock):
     proposal = story.deliberating()
     never_signs_in(proposal)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
         proposal_actions.lapse(CLOCK_ACTOR, proposal, now)
-        journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+        journal.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
     opened(story.founded, story.now, year=2027)
     story.pass_days(1)
     story.pass_days(13)
@@ -155,7 +155,7 @@ def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(s
 
 
 def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):
-    with act() as now:
+    with begin_write() as now:
         worker, soon = founded.actor("worker1", now), now + timedelta(hours=1)
         plan = forums.Plan(
             form="talk",
@@ -170,15 +170,15 @@ def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, 
             dimensions=("sex",),
         )
         forum = forums.call(worker, founded.place(), plan, now)
-    with act() as now:
+    with begin_write() as now:
         lot = draw_actions.prepare(worker, forum, "体彩排列五第26001期", soon, now)
         db.session.execute(update(Account).values(password_hash=""))
     clock.move_to(soon)
     for login in ("worker1", "moderator"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(founded.actor(login, now), lot, "52017", now)
     tick(inside)
-    with act() as now:
+    with begin_write() as now:
         part_actions.reply(
             worker, forum, "decline", now, participant_id=forum_queries.numbered(forum.id)[0].row.id
         )

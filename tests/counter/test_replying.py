@@ -14,7 +14,7 @@ from micro_projects.community.people.roll.resident_actions import Details, add_r
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -32,7 +32,7 @@ def visits(here: Neighbourhood) -> Visits:
 @pytest.fixture
 def entry(here: Neighbourhood) -> RollEntry:
     """On the roll, without an account."""
-    with act() as now:
+    with begin_write() as now:
         return add_resident(
             here.as_("worker1"), places.place("FT-LH"), Details("张阿婆", "E12345678", "", "9-101"), now
         )
@@ -69,7 +69,7 @@ def test_nothing_is_entered_for_who_left_the_roll(
 ) -> None:
     matter = here.answer(here.trouble("井盖缺失", "worker1", resident=entry), "worker1")
     page = visits.opens("worker2", f"/matters/{matter.code}?resident={entry.code}")
-    with act() as now:
+    with begin_write() as now:
         roll.remove_from_roll(here.as_("worker1"), places.place("FT-LH"), entry, "迁出本社区", now)
     visits.presses("worker2", page, "/reply", 403, solved="yes")
 

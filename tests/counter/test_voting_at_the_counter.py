@@ -9,7 +9,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 from support.voting import Story
@@ -46,14 +46,14 @@ def test_every_way_to_vote_brings_the_voter_along(client, voting):
     letter = client.post(f"{at}/letters/one", data={"entry": entry.code})
     assert letter.mimetype == "application/pdf"
 
-    code = base32.drawn(18)
-    with act() as now:
+    code = base32.generate_code(18)
+    with begin_write() as now:
         code_actions.issue(voting.actor("worker1"), voting.round, {entry.id: code}, now, again=True)
     opened = client.post(COUNTER, data={"q": f"http://127.0.0.1/vote#{base32.grouped(code, 3)}"})
     assert opened.headers["Location"] == "/vote/ballot"
     ballot = client.get("/vote/ballot").get_data(as_text=True)
     assert people.names([entry.person_id])[entry.person_id] in ballot
-    wrong = client.post(COUNTER, data={"q": base32.drawn(18)})
+    wrong = client.post(COUNTER, data={"q": base32.generate_code(18)})
     assert "没有这个码" in wrong.get_data(as_text=True)
 
 
@@ -69,7 +69,7 @@ def test_a_vote_that_is_cast_elsewhere_is_not_denied(inside, clock, founded, cha
 
 
 def test_a_household_too_large_to_list_is_said_to_be(inside, clock, founded):
-    with act() as now:
+    with begin_write() as now:
         by = founded.actor("admin", now)
         for _ in range(51):
             person = people_actions.add_person(by, "周一", now)
@@ -90,9 +90,9 @@ def test_a_batch_can_be_printed_again_after_hundreds_of_single_letters(inside, c
     *batch, single = people.roll(voting.founded.community)[200:203]
     by = voting.actor("worker1")
     for entries in (batch, *[[single]] * 201):
-        with act() as now:
+        with begin_write() as now:
             code_actions.issue(
-                by, voting.round, {one.id: base32.drawn(18) for one in entries}, now, again=True
+                by, voting.round, {one.id: base32.generate_code(18) for one in entries}, now, again=True
             )
     page = Visits(inside, clock).browser("worker1").get(f"/rounds/{voting.round.code}/letters").text
     assert "/letters/1/again" in page

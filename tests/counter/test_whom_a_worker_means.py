@@ -15,7 +15,7 @@ from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import clues, search
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Second
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ class Counter:
 
     def lives(self, name: str, number: str, place_id: int) -> int:
         """Somebody new on a roll, with the family's telephone: their entry."""
-        with act() as now:
+        with begin_write() as now:
             by = self.founded.actor("admin", now)
             person = people_actions.add_person(by, name, now, national_id=number, phone=PHONE)
             entry = people_actions.enrol(place_id, None, person.id, "9-901", now)
@@ -84,7 +84,7 @@ def test_a_sheet_is_not_entered_when_somebody_ticked_has_left(counter: Counter) 
     place, code = counter.founded.place(), counter.at.split("/")[2]
     both = [db.session.get_one(RollEntry, counter.lives("测试甲", f"TEST0000000{n}", place.id)) for n in "12"]
     ticked = [one.code for one in both]
-    with act() as now:
+    with begin_write() as now:
         roll_actions.remove_from_roll(counter.founded.actor("worker1", now), place, both[0], "moved", now)
     sheet = f"/c/FT-LH/counter/seconds/{code}"
     assert "已经不在名册上" in counter.visits.sends("worker1", sheet, 409, names="", entry=ticked, enter="1")
@@ -96,7 +96,7 @@ def test_in_a_large_house_a_household_is_found_whole_and_nobody_is_taken_for_the
 ) -> None:
     here, code = counter.founded.place().id, counter.at.split("/")[2]
     doors = ["77-1-101", "77-2-909", *["77-1-202"] * search.LOOKED_AT, "77-1-101", "77-2-808"]
-    with act() as now:
+    with begin_write() as now:
         by = counter.founded.actor("admin", now)
         entries = [
             people_actions.enrol(here, None, people_actions.add_person(by, "测试甲", now).id, door, now)
@@ -119,7 +119,7 @@ def test_in_a_large_house_a_household_is_found_whole_and_nobody_is_taken_for_the
 
 def test_who_is_found_stands_in_the_order_of_the_doors(counter: Counter) -> None:
     here, doors = counter.founded.place().id, ["2栋902", "2栋1001", "10栋101"]
-    with act() as now:
+    with begin_write() as now:
         by = counter.founded.actor("admin", now)
         entries = [
             people_actions.enrol(here, None, people_actions.add_person(by, "测试甲", now).id, door, now)

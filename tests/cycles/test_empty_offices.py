@@ -10,7 +10,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions, desk, queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.demo.founding import OTHER
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office
@@ -80,7 +80,7 @@ def test_an_administrator_is_asked_only_where_they_can_appoint(founded, empty):
 
 
 def test_two_communities_are_one_statement_and_their_sub_district_one_line(founded, clock, empty):
-    with act() as now:
+    with begin_write() as now:
         actions.plan(
             founded.actor("moderator9", now), places.place(OTHER), 2026, Pack(), cycles.dates(now), now
         )

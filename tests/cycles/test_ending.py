@@ -11,7 +11,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -20,6 +20,6 @@ def test_an_end_that_something_came_before_is_not_taken_for_done(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     story = Story(inside, clock, founded).begin()
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         jobs.end(Due(str(story.cycle_id), now), now)
     assert refused.value.refusal.code == "not_finished"

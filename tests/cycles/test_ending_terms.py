@@ -12,7 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles import desk
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import takes_office
@@ -23,7 +23,7 @@ NEW_YEAR = "2027年1月1日"
 
 def end_with_the_year(*roles):
     """As a workbook has them: the demo's terms have no end."""
-    with act():
+    with begin_write():
         db.session.execute(
             update(RoleHolding).where(RoleHolding.role.in_(roles)).values(until_on=date(2027, 1, 1))
         )

@@ -10,7 +10,7 @@ import pytest
 from makers.cycles import opened
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles.pack import Pack
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -63,7 +63,7 @@ def plan(client, **changed):
 
 def move(app, founded, clock):
 
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         actions.decided(
             queries.cycle("FT-LH", 2026).id, carried=True, by=founded.actor("moderator", clock.now()), now=now
         )
@@ -235,7 +235,7 @@ def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
     assert "莲花社区还没有启动本年度" in client.get("/desk").get_data(as_text=True)
     assert plan(client, quorum="100").status_code == 303
     assert "还没有启动本年度" not in client.get("/desk").get_data(as_text=True)
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         cycle = queries.cycle("FT-LH", 2026)
         actions.decided(cycle.id, carried=False, by=founded.actor("moderator", now), now=now)
     page = client.get(NEW).get_data(as_text=True)

@@ -25,8 +25,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.troubles import proposing_actions, urgent_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -40,7 +40,7 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
 def opened_early(story: Story, pack: Pack | None = None) -> None:
     """The cycle of 2027 is open, long before it asks for ideas."""
     later = dates(story.now + timedelta(days=200))
-    with act() as now:
+    with begin_write() as now:
         cycle = actions.plan(story.as_("moderator"), story.founded.place(), 2027, pack or Pack(), later, now)
         actions.decided(cycle.id, True, story.as_("moderator"), now)
         actions.open_cycle(story.as_("officer"), cycle, now)
@@ -48,7 +48,7 @@ def opened_early(story: Story, pack: Pack | None = None) -> None:
 
 def defer(story: Story, proposal: Proposal) -> None:
     """The council defers it."""
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
 
 
@@ -56,7 +56,7 @@ def carry(story: Story, proposal: Proposal) -> None:
     """The next cycle opens, and its author takes it there."""
     later = opened(story.founded, story.now, year=2027)
     story.pass_days(14)
-    with act() as now:
+    with begin_write() as now:
         proposal_actions.carry(story.as_("resident01"), proposal, later, now)
     story.pass_days(1)
 
@@ -88,9 +88,9 @@ def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: 
     story.pass_days(5)
     objection = visits.takes_up(visits.objects("resident05", newest(proposal, "D2"), proposal.code))
     story.pass_days(9)
-    with act() as now:
-        take(proposal, "defer", by=CLOCK_ACTOR, at=now)
-    with act() as now:
+    with begin_write() as now:
+        transition_proposal(proposal, "defer", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
         proposal_actions.carry(story.as_("resident01"), proposal, later, now)
     visits.decides(objection, outcome)
     assert proposal.state == "deferred"
@@ -106,7 +106,7 @@ def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
     plan = forums.Plan(
         "hearing", "吵不吵", at, "二楼", "逐个说。", "open", 20, "officer", parts, "", proposal.code
     )
-    with act() as now:
+    with begin_write() as now:
         forum = forums.call(story.as_("worker1"), story.founded.place(), plan, now)
     assert forum.feedback_days == 10
     assert forum.code in producing.files("FT-LH", 2026)["disclosures.csv"].decode()
@@ -131,7 +131,7 @@ def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
     near.begin()
     matter = near.listed().trouble()
     opened_early(near)
-    with act() as now:
+    with begin_write() as now:
         proposing_actions.price(near.as_("officer"), matter, "要换整条线路。", now)
         draft = proposing_actions.propose(near.as_("resident05"), matter, now)
     assert draft.cycle_id == queries.cycle("FT-LH", 2026).id
@@ -146,7 +146,7 @@ def test_what_is_urgent_is_paid_out_of_the_reserve_of_the_year_in_which_it_is_or
     matter = near.listed().trouble()
     opened_early(near)
     clock.move_to(datetime.fromisoformat(f"{day}+08:00"))
-    with act() as now:
+    with begin_write() as now:
         said = ("水管爆了", "换一段管子", "works", Money.yuan(12_000))
         made = urgent_actions.order(near.as_("officer"), matter, *said, now)
     assert made.cycle_id == queries.cycle("FT-LH", year).id

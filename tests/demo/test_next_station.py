@@ -18,7 +18,7 @@ from micro_projects.ops import doctor
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.rules import GROUNDS
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.slow
@@ -39,7 +39,7 @@ def test_the_council_ends_its_session_and_the_vote_opens(app: Flask) -> None:
 def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) -> None:
     home = app.extensions["settings"].home
     code = next(one.url for one in positions.stands(home) if one.place == "FT-GY").split("/")[2]
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         account = people.account("gy-moderator")
         assert account is not None
         results.void(

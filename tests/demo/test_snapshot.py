@@ -22,7 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.ops import doctor
 from micro_projects.settings import from_environment
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 RENEW = "renew it: .venv/bin/python scripts/snapshot.py"
 
@@ -90,7 +90,7 @@ def test_time_stands_still_while_nobody_serves_it(app: Flask) -> None:
 @pytest.mark.parametrize(("unserved", "hours"), [(0, 2), (72, 2), (72, -2)])
 def test_a_tick_until_a_later_time_takes_it_there(app: Flask, unserved: int, hours: int) -> None:
     clock, home = app.extensions["clock"], Path(app.extensions["settings"].home)
-    with app.app_context(), act() as left:
+    with app.app_context(), begin_write() as left:
         uptime_actions.beat(CLOCK_ACTOR, True, left)
     stopped = time.time() - unserved * 3600
     (home / TICK_MARK).touch()

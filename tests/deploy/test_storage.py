@@ -25,7 +25,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import backup
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.bucket import NAME, Storage
 from support.client import Client
@@ -47,9 +47,9 @@ def keep(inside: Flask, founded: Founded, clock: ManualClock) -> Callable[[bytes
 
     def kept(body: bytes) -> File:
         ready = actions.prepare(BytesIO(body))
-        with actions.taken(ready), act() as now:
+        with actions.taken(ready), begin_write() as now:
             by = founded.actor("worker1", now)
-            return actions.keep(by, ready, None, place.id, place.path, "路口积水", now)
+            return actions.attach_file(by, ready, None, place.id, place.path, "路口积水", now)
 
     return kept
 

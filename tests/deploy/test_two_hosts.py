@@ -35,7 +35,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.service_requests.models import MatterTurn
 from micro_projects.ops import migrations
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot, network
 from support.bucket import Storage
 from support.founded import PASSWORD
@@ -223,7 +223,7 @@ def _while_machines_come_and_go(one: Host, other: Host, later: Path, go_on: Call
 
 def _disclosed_and_signed() -> None:
     """The machine that is left signs what is disclosed."""
-    with act() as now:
+    with begin_write() as now:
         lists.publish(again().actor("officer", now), places.place("FT"), "duties", DUTIES, now)
     until = time.monotonic() + PATIENCE
     while (head := log_queries.head()) is not None and head.signed < head.size:

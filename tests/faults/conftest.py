@@ -17,7 +17,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import pooler, postgres
 from support.programs import report_missing
 from support.voting import Story
@@ -55,7 +55,7 @@ def council(
 ) -> tuple[Council, Waiting]:
     """The council, and one proposal that waits for its motion."""
     place = founded.place()
-    with act():
+    with begin_write():
         subject = journal.new_subject("proposal", "X-1", place.id, place.path)
     waiting = Waiting(Subject("proposal", subject.id)).answer(calls, "proposal.advance", monkeypatch)
     return Council(inside, clock, founded), waiting

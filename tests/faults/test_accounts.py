@@ -21,7 +21,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import backup
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot, founded
 from support.accounts import SIGNER, WEB, account, give
 from support.databases import Databases
@@ -45,7 +45,7 @@ class TestSigner:
     def test_both_write(self, settings: Settings, clock: ManualClock, run_folder: Path) -> None:
         with account(WEB):
             web = create_app(settings, clock)
-            with web.app_context(), act():
+            with web.app_context(), begin_write():
                 pass  # its connection stays: so do the files that it made beside the database
         with web.app_context():
             opened(again(), clock.now())

@@ -25,7 +25,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.tlog import note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.ops import doctor
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 from support.founded import PASSWORD
 from support.meanwhile import meanwhile
@@ -116,16 +116,16 @@ def two_photos(founded: Founded) -> list[str]:
     place = founded.place()
     for _ in range(2):
         ready = files.prepare(io.BytesIO(picture()))
-        with act() as now:
-            files.keep(founded.actor("officer", now), ready, None, place.id, place.path, "公告栏", now)
+        with begin_write() as now:
+            files.attach_file(founded.actor("officer", now), ready, None, place.id, place.path, "公告栏", now)
     read_one_moment()
     return [one.token for one in file_queries.named()]
 
 
 def destroy(token: str) -> None:
-    with act():
+    with begin_write():
         files.seal(row := file_queries.file(token))
-    with act():
+    with begin_write():
         files.destroy(row)
 
 

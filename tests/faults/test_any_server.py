@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.ops import backup, doctor, migrations
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot, founded, postgres
 from support.client import Client
 from support.crowd import at_once, codes
@@ -84,7 +84,7 @@ class TestOddSettings:
         )  # its own program leaves settings behind on a connection that is shared
 
         def order() -> None:
-            with act() as now:
+            with begin_write() as now:
                 order_actions.make_order(finance, place, [code], now)
 
         assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]

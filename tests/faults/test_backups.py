@@ -25,7 +25,7 @@ from micro_projects.ops import backup, doctor
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.crowd import at_once, forget
 from support.databases import Databases
@@ -61,7 +61,7 @@ def caster(login: str, codes: list[str], now: object) -> Callable[[], int]:
 
     def cast() -> int:
         round_ = queries.round_or_404(ballot.ROUND)
-        with act(shared=True) as at:
+        with begin_write(shared=True) as at:
             actions.cast(by, round_, Ballot(tuple(codes)), "", at)
         return by.rolls[0].entry_id
 

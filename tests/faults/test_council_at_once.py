@@ -30,7 +30,7 @@ from micro_projects.deliberation.council.sessions.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -57,7 +57,7 @@ def taking(hall: Council, action: Callable[..., Any], by: str, *args: Any) -> Wo
     def work() -> Any:
         session = queries.session(code)
         motion = queries.motion(session.id, 1)
-        with act() as now:
+        with begin_write() as now:
             return action(actor, session, motion, *args, now)
 
     return work
@@ -121,7 +121,7 @@ def test_a_session_is_not_closed_over_a_vote(hall: Council) -> None:
 
     def close() -> bool:
         session = queries.session(code)
-        with act() as now:
+        with begin_write() as now:
             return actions.close(chair, session, now)
 
     answers = at_once(hall.app, [taking(hall, vote_actions.call_vote, "moderator"), close])
@@ -143,7 +143,7 @@ def test_a_member_leaves_while_voting(hall: Council, form: str) -> None:
 
     def leave() -> None:
         session = queries.session(code)
-        with act() as now:
+        with begin_write() as now:
             actions.leave(who, session, who.id, now)
 
     answers = at_once(hall.app, [*votes(hall, {8: "yes"}), leave, *votes(hall, {9: "yes", 10: "no"})])
@@ -158,7 +158,7 @@ def test_a_member_leaves_while_voting(hall: Council, form: str) -> None:
 
 def test_two_chairs_open_two_items(hall: Council) -> None:
     hall.put_off(1)
-    with act() as now:
+    with begin_write() as now:
         motion_actions.move_new_item(hall.member(1), hall.session, "另一件", now)
     code = hall.code
 
@@ -168,7 +168,7 @@ def test_two_chairs_open_two_items(hall: Council) -> None:
         def work() -> int:
             session = queries.session(code)
             item = queries.item(session.id, number)
-            with act() as now:
+            with begin_write() as now:
                 motion_actions.open_item(actor, session, item, now)
             return number
 

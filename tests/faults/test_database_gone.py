@@ -22,7 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import founded as founded_support
 from support import postgres, server_clock
 from support.client import Client
@@ -178,7 +178,7 @@ class TestStopped:
         if set_clock is None:
             report_missing("it came back; there is no clock to set here (Debian: libfaketime)")
         for offset in ("-8h", "+8h", "+0"):
-            with app.app_context(), act() as at:
+            with app.app_context(), begin_write() as at:
                 shown = text("SELECT clock_timestamp()")
                 earlier = db.session.scalar(shown)
                 set_clock(offset)

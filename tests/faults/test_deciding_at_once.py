@@ -39,7 +39,7 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 from support.voting import Story
 
@@ -68,7 +68,7 @@ def test_two_officers_screen_one_proposal(works: Works) -> None:
         def work() -> bool:
             proposal = proposals.by_id(proposal_id)
             passed = n % 2 == 0
-            with act() as now:
+            with begin_write() as now:
                 screening_actions.screen(
                     officers[n], proposal, passed, None if passed else "manager_duty", "理由", now
                 )
@@ -93,7 +93,7 @@ def test_two_officers_decide_one_proposal(inside: Flask, clock: ManualClock, fou
         def work() -> str:
             proposal = proposals.by_id(proposal_id)
             ruling = Ruling(n % 2 == 0, f"纪要 {n} 号", today, "理由", None if n % 2 == 0 else "safety")
-            with act() as now:
+            with begin_write() as now:
                 decision_actions.decide(officers[n % 2], proposal, ruling, now)
             return ruling.meeting_number
 
@@ -109,12 +109,12 @@ def test_two_officers_decide_one_proposal(inside: Flask, clock: ManualClock, fou
 def test_one_payment_is_released_once(works: Works) -> None:
     works.to_execution().verified(1)
     number = works.requested("milestone", 3_000, 1)
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(
             works.as_("worker1"), works.project, projects.payment(works.project.id, number), now
         )
-    with act() as now:
-        people_actions.hold(
+    with begin_write() as now:
+        people_actions.add_role_holding(
             works.as_("admin"),
             works.founded.subdistrict,
             works.as_("worker3").id,
@@ -129,7 +129,7 @@ def test_one_payment_is_released_once(works: Works) -> None:
         def work() -> int:
             project = projects.project(works.code)
             request = projects.payment(project.id, number)
-            with act() as now:
+            with begin_write() as now:
                 payment_actions.release_payment(finance[n], project, request, now)
             return finance[n].id
 
@@ -157,7 +157,7 @@ def test_two_moderators_declare_one_vote(council: tuple[Council, Waiting]) -> No
         def work() -> str:
             session = sessions.session(code)
             motion = sessions.motion(session.id, 1)
-            with act() as now:
+            with begin_write() as now:
                 return vote_actions.declare(chairs[n], session, motion, now)
 
         return work
@@ -189,7 +189,7 @@ def test_an_objection_in_the_last_instant(d1: tuple[Story, str, list[Subject]]) 
     def file(n: int) -> Callable[[], int]:
         def work() -> int:
             notice = notices.notice(code)
-            with act() as now:
+            with begin_write() as now:
                 objection_actions.file_objection(people_[n], notice, Said(refs[n], "没有征求过意见"), now)
             return refs[n].id
 
@@ -218,7 +218,7 @@ def test_a_letter_found_while_the_gate_opens(d1: tuple[Story, str, list[Subject]
     gate, box_on = notice.gate_confirmed_at, (notice.ends_at - timedelta(hours=12)).date()
     story.to(notice.ends_at)
     worker = story.actor("worker1")
-    with act() as now:
+    with begin_write() as now:
         notice_actions.confirm_letter_box(worker, notices.notice(code), now)
     story.clock.move_to(gate)
 
@@ -226,7 +226,7 @@ def test_a_letter_found_while_the_gate_opens(d1: tuple[Story, str, list[Subject]
         def work() -> int:
             said = Said(refs[n], "没有征求过意见", affected="住在三号楼")
             found = notices.notice(code)
-            with act() as now:
+            with begin_write() as now:
                 made = objection_actions.enter_objection(
                     worker, found, said, f"住户{n}", f"000{n}1234", box_on, now
                 )

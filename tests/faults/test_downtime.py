@@ -23,7 +23,7 @@ from micro_projects.ops import doctor
 from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.crowd import forget, in_processes
 from support.databases import Databases
@@ -57,7 +57,7 @@ def vote(clock: ManualClock) -> None:
     codes = list(queries.terms(round_).costs)
     for n in range(1, 31):
         by = again().actor(f"resident{n:02d}", clock.now())
-        with act(shared=True) as now:
+        with begin_write(shared=True) as now:
             actions.cast(
                 by, queries.round_or_404(ballot.ROUND), Ballot(tuple(codes[n % 3 : n % 3 + 2])), "", now
             )

@@ -19,7 +19,7 @@ from micro_projects.disclosure.log.models import LogNode
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import founded, postgres
 from support.cable import Cable
 from support.client import Client
@@ -97,18 +97,18 @@ def test_a_lost_machine_does_not_stop_the_others(
     monkeypatch.setattr(postgresql, "IDLE_SECONDS", 3)
     monkeypatch.setattr(postgresql, "LOCK_SECONDS", 1)
     with db.engine.connect().execution_options(write=True) as lost:
-        postgresql.take_turn(lost, shared=False)
-        with pytest.raises(OperationalError, match="lock timeout"), act():
+        postgresql.acquire_write_lock(lost, shared=False)
+        with pytest.raises(OperationalError, match="lock timeout"), begin_write():
             pass
         monkeypatch.setattr(postgresql, "LOCK_SECONDS", 30)
-        with act():
+        with begin_write():
             pass
         lost.invalidate()
 
 
 def test_a_number_is_believed_of_the_server_that_gave_it(inside: Flask) -> None:
     """One that crashed, or took another's place, may have given it to somebody else."""
-    with act():
+    with begin_write():
         driver: Any = db.session.connection().connection.driver_connection
         turn = driver.turn
     assert postgresql.is_written(turn, driver.again)
@@ -123,11 +123,11 @@ def test_a_connection_that_ends_at_a_copy_fails_as_at_any_statement(inside: Flas
         ours = db.session.scalar(text("SELECT pg_backend_pid()"))
         with postgres.connect(postgres.start(run_folder)) as other:
             other.execute("SELECT pg_terminate_backend(%s, 10000)", [ours])
-        bulk.put(LogNode, "log_id level index hash", [(1, 0, 0, b"")])
+        bulk.insert_rows(LogNode, "log_id level index hash", [(1, 0, 0, b"")])
 
-    with pytest.raises(DBAPIError) as lost, act():
+    with pytest.raises(DBAPIError) as lost, begin_write():
         ended()
     assert lost.value.connection_invalidated
     assert str(lost.value.statement).startswith("COPY"), "its own error, not that of taking the act back"
-    with act():
+    with begin_write():
         assert db.session.scalar(select(1))

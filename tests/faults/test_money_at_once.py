@@ -18,7 +18,7 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once, codes
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -35,7 +35,7 @@ def test_one_payment_in_two_orders(bank: Bank) -> None:
     finance, place, code = bank.as_("finance"), bank.place, payment_code(bank.code, 1)
 
     def order() -> None:
-        with act() as now:
+        with begin_write() as now:
             order_actions.make_order(finance, place, [code], now)
 
     assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
@@ -46,19 +46,19 @@ def test_a_contribution_and_a_contract(works: Works) -> None:
     """Money that comes while the contract is signed is in the project in time, and shares what goes back; or is refused."""
     works.born().registered().procuring().quoted().awarded()
     subject = works.project.subject
-    with act() as now:
+    with begin_write() as now:
         terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(2_000), "", "协议 1 号")
         pledge_actions.agree(works.as_("officer"), subject, terms, now)
     finance, officer, words, parts = works.as_("finance"), works.as_("officer"), works.terms(), works.parts()
 
     def contribute(reference: str) -> None:
         project = queries.project(works.code)
-        with act() as now:
+        with begin_write() as now:
             pledge_actions.contribute(finance, project.subject, 1, Money.yuan(500), reference, now)
 
     def sign() -> None:
         project = queries.project(works.code)
-        with act() as now:
+        with begin_write() as now:
             contract_actions.contract(officer, project, words, parts, now)
 
     said = codes(at_once(works.app, [lambda: contribute("回单1"), sign, lambda: contribute("回单2")]))
@@ -76,10 +76,10 @@ def test_a_freeze_and_a_release(works: Works) -> None:
     """A court's order that is in force stops the payment; one that was released a moment before is paid."""
     works.to_execution()
     number = works.requested("advance", 4_000)
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, number)
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
-    with act() as now:
+    with begin_write() as now:
         district, cycle = works.as_("district"), works.cycle
         row = freeze_actions.ask(district, cycle, works.project.subject, "court", "裁定 1 号", now)
         frozen = row.number
@@ -88,14 +88,14 @@ def test_a_freeze_and_a_release(works: Works) -> None:
 
     def freeze() -> None:
         cycle = works.cycle
-        with act() as now:
+        with begin_write() as now:
             freeze_actions.confirm(finance, cycle, freezes.one(cycle.id, frozen).freeze, now)
             order.append("frozen")
 
     def release() -> None:
         project = queries.project(works.code)
         request = queries.payment(project.id, number)
-        with act() as now:
+        with begin_write() as now:
             payment_actions.release_payment(finance, project, request, now)
             order.append("released")
 

@@ -28,7 +28,7 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import doctor, migrations, sqlite_to_postgresql
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.client import Client
 from support.databases import Databases
@@ -74,7 +74,7 @@ def test_a_played_year_is_there_whole_and_goes_on(
     assert proved[f"log {head.code}: root"].many == head.size
 
     assert client.get("/c/FT-LH").status_code == 200
-    with pytest.raises(Refused, match="database_moving"), act():
+    with pytest.raises(Refused, match="database_moving"), begin_write():
         pass
     assert [finding.check for finding in doctor.examine(inside)] == ["database"]
     db.session.remove()
@@ -96,7 +96,7 @@ def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, ne
     with pytest.raises(Refused, match="not_moved"):
         sqlite_to_postgresql.move(db.engine, new)
     assert migrations.is_empty(create_engine(new, poolclass=NullPool))
-    with act():
+    with begin_write():
         pass
 
 
@@ -121,11 +121,11 @@ def test_a_move_that_is_killed_closes_nothing(
         until = time.monotonic() + PATIENCE
         while not sqlite.is_closed(file):
             assert time.monotonic() < until, (tmp_path / "moving").read_text()
-        with pytest.raises(Refused, match="database_moving"), act():
+        with pytest.raises(Refused, match="database_moving"), begin_write():
             pass
         moving.kill()
         moving.wait(PATIENCE)
-    with act():
+    with begin_write():
         pass
     assert migrations.is_empty(create_engine(new, poolclass=NullPool))
 

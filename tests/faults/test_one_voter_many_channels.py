@@ -24,7 +24,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, casting, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.web.group_commit import together
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import in_processes
 from support.voting import Story
 
@@ -56,12 +56,14 @@ class Voter:
         entry = self.by.roll_entry(story.round.place_id)
         assert entry is not None
         self.entry: int = entry
-        with act() as now:
-            code_actions.issue(worker, story.round, {entry: base32.drawn(code_rules.LETTER_LENGTH)}, now)
+        with begin_write() as now:
+            code_actions.issue(
+                worker, story.round, {entry: base32.generate_code(code_rules.LETTER_LENGTH)}, now
+            )
         starts, ends = story.round.opens_at, story.round.closes_at
-        with act() as now:
+        with begin_write() as now:
             shift = booth_actions.open_shift(worker, story.round, "南门", starts, ends, now)
-        with act() as now:
+        with begin_write() as now:
             booth_actions.check_in(worker, story.round, shift, entry, now)
         self.letter = Proof("letter_code", db.session.scalars(select(VotingCode.id)).one())
         self.checkin = Proof("booth", db.session.scalars(select(BoothCheckin.id)).one())
@@ -73,7 +75,7 @@ class Voter:
     def by_code(self, proof: Proof, n: int) -> Work:
         def press() -> None:
             round_ = queries.round_or_404(self.code)
-            with act(shared=True) as now:
+            with begin_write(shared=True) as now:
                 code_actions.cast_by_code(
                     code_actions.VISITOR, proof, round_, Ballot((self.projects[n % 3],)), "", now
                 )
@@ -83,7 +85,7 @@ class Voter:
     def paper(self) -> Work:
         def press() -> None:
             round_ = queries.round_or_404(self.code)
-            with act() as now:
+            with begin_write() as now:
                 casting.hand_in(round_, self.entry, now)
 
         return told(press)

@@ -20,7 +20,7 @@ from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.paper import actions as paper_actions
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds.rules import GROUNDS
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.crowd import forget
 from support.meanwhile import meanwhile, rows
@@ -33,7 +33,7 @@ def test_a_resident_renamed_meanwhile_is_found_by_the_new_name_alone(inside, fou
     def rename() -> None:
         by, place = founded.actor("worker1", clock.now()), founded.place()
         entry = people.roll(founded.community)[0]
-        with act() as now:
+        with begin_write() as now:
             resident_actions.mend_resident(by, place, entry, resident_actions.Details(name="欧阳改名"), now)
 
     entry = people.roll(founded.community)[0]
@@ -55,7 +55,7 @@ def test_a_round_voided_while_its_ballots_are_decrypted_is_not_opened(
 
     def void_and_decrypt(*given):
         by, round_ = voting.actor("moderator"), voting.round
-        with act() as now:
+        with begin_write() as now:
             results.void(by, round_, next(iter(GROUNDS)), now)
         return decrypt(*given)
 
@@ -71,7 +71,7 @@ def test_a_round_voided_while_its_ballots_are_decrypted_is_not_opened(
 def test_sheets_handed_out_meanwhile_are_refused(voting: Story) -> None:
     def hand_out() -> None:
         by, round_ = voting.actor("worker2"), voting.round
-        with act() as now:
+        with begin_write() as now:
             paper_actions.hand_out(by, round_, 3, 6, "counter", by.id, now)
 
     papers.print_sheets(voting, 6)
@@ -97,7 +97,7 @@ def test_no_ballot_is_read_by_a_third_who_was_overtaken(
     refused = []
     with meanwhile(lambda: [papers.read_by(voting, login, {b: "2"}) for login in readers]):
         try:
-            with act() as now:
+            with begin_write() as now:
                 entry_actions.enter_file(by, round_, good, now)
         except Refused as no:
             refused.append(no.refusal.code)
@@ -115,7 +115,7 @@ def statement(inside, clock, founded) -> Callable[..., int]:
         read = statement_file.read(data, bank.today(), None, None)
         ready = statement_file.ready(bank.account, data, read.statements)
         given = (bank.as_("finance"), bank.place, bank.account, ready)
-        with act() as now:
+        with begin_write() as now:
             return statement_actions.import_statement(*given, now).number
 
     return bring

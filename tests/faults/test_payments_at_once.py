@@ -15,7 +15,7 @@ from micro_projects.execution.payments import reversal_actions as payment_revers
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once, codes
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 def verified_request(works: Works, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> int:
     which = works.requested(kind, yuan, number, invoice)
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, which)
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
     return which
@@ -35,7 +35,7 @@ def release(works: Works, number: int) -> Callable[[], None]:
     def work() -> None:
         project = queries.project(works.code)
         request = queries.payment(project.id, number)
-        with act() as now:
+        with begin_write() as now:
             payment_actions.release_payment(finance, project, request, now)
 
     return work
@@ -44,7 +44,7 @@ def release(works: Works, number: int) -> Callable[[], None]:
 def test_a_release_and_a_reversal(works: Works) -> None:
     """A payment comes back while the next is paid: each once, and all that is held is what was contracted."""
     works.to_execution().paid("advance", 4_000).verified(1)
-    with act() as now:
+    with begin_write() as now:
         paid = queries.payment(works.project.id, 1)
         payment_reversal_actions.propose_reversal(
             works.as_("finance"), works.project, paid, "bank", "账号写错", now
@@ -56,7 +56,7 @@ def test_a_release_and_a_reversal(works: Works) -> None:
         def work() -> None:
             project = queries.project(works.code)
             request = queries.payment(project.id, 1)
-            with act() as now:
+            with begin_write() as now:
                 payment_reversal_actions.confirm_reversal(officers[n], project, request, now)
 
         return work
@@ -75,7 +75,7 @@ def test_a_release_and_a_reversal(works: Works) -> None:
 def test_a_verification_and_a_variation(works: Works) -> None:
     """A milestone is verified while money is taken out of it: what is then paid is never more than is left."""
     works.to_execution().delivered(2).inspected(2)
-    with act() as now:
+    with begin_write() as now:
         one = queries.milestone(works.project.id, 2)
         words = (Money.yuan(-1_500), 0, False, "少做一段")
         variation_actions.propose_variation(works.as_("worker2"), works.project, one, *words, now)
@@ -84,12 +84,12 @@ def test_a_verification_and_a_variation(works: Works) -> None:
     def verify() -> None:
         project = queries.project(works.code)
         milestone = queries.milestone(project.id, 2)
-        with act() as now:
+        with begin_write() as now:
             milestone_actions.verify(worker, project, milestone, True, "", now)
 
     def vary() -> None:
         project = queries.project(works.code)
-        with act() as now:
+        with begin_write() as now:
             variation_actions.confirm_variation(officer, project, now)
 
     assert codes(at_once(works.app, [verify, vary])) == ["done", "done"]
@@ -114,7 +114,7 @@ def test_two_requests_for_the_same_money(works: Works) -> None:
             project = queries.project(works.code)
             milestone = queries.milestone(project.id, 1)
             invoice = (firm.credit_code, f"{n}")
-            with act() as now:
+            with begin_write() as now:
                 payment_actions.request_payment(
                     contractor, project, "milestone", milestone, Money.yuan(3_000), invoice, now
                 )

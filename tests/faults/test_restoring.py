@@ -42,8 +42,8 @@ from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import backup, doctor, migrations
 from micro_projects.proposals.similar.models import SimilarTerm
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import CLOCK_LEAPT, act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import CLOCK_LEAPT, begin_write
 from support import ballot
 from support.databases import Databases
 from support.founded import PASSWORD
@@ -169,10 +169,10 @@ def test_a_restore_that_could_not_write_the_files_is_done_again(copy, emptied, t
 def disclose(app: Flask) -> int:
     """One more entry; whether the signer signed it."""
     place = places.place("QH")
-    with act() as now:
+    with begin_write() as now:
         facts = {"cycle": "FT-LH-2026", "year": 2026}
         disclosing.disclose(
-            "cycle.ended", say("又一条"), place_id=place.id, path=place.path, at=now, facts=facts
+            "cycle.ended", build_message("又一条"), place_id=place.id, path=place.path, at=now, facts=facts
         )
     return sign_due(app)
 
@@ -196,7 +196,7 @@ def test_the_command_ends_well_and_names_the_new_log(copy, inside, environment, 
 
 def test_who_came_after_the_back_up_is_not_signed_in_as_who_gets_their_number(copy, founded, emptied):
     def newcomer(name: str, login: str) -> tuple[int, int]:
-        with act() as now:
+        with begin_write() as now:
             by, place = founded.actor("admin", now), places.place("FT-LH")
             account = people.open_account(by, place, name, login, "hash", now, in_full=True)
         return account.person_id, account.epoch
@@ -272,7 +272,7 @@ def test_a_key_that_found_no_room_is_not_left_empty(tmp_path):
 
 
 def test_a_check_that_breaks_off_is_a_finding_beside_the_others(copy, inside, founded):
-    with act() as now:
+    with begin_write() as now:
         for name in ("张三", "张四"):  # doctor opens the names of those who share a telephone
             people.add_person(founded.actor("admin", now), name, now, phone="13900000001")
     inside.extensions["vault"] = Vault(bytes(32))
@@ -298,8 +298,8 @@ def named(inside: Flask, founded) -> list[str]:
     """The tokens of two documents that the database names."""
     place, every = founded.place(), [files.prepare(BytesIO(PDF)) for _ in range(2)]
     for ready in every:
-        with files.taken(ready), act() as now:
-            files.keep(founded.actor("worker1", now), ready, None, place.id, place.path, "同意书", now)
+        with files.taken(ready), begin_write() as now:
+            files.attach_file(founded.actor("worker1", now), ready, None, place.id, place.path, "同意书", now)
     return [ready.token for ready in every]
 
 

@@ -21,7 +21,7 @@ from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
 from micro_projects.web.errors import is_unavailable
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 
 pytestmark = pytest.mark.founded
@@ -51,7 +51,7 @@ def test_quotations_wait_for_it(
     works: Works, inside: Flask, settings: Settings, clock: ManualClock, tmp_path: Path
 ) -> None:
     works.born().registered(1).procuring()
-    with act() as now:
+    with begin_write() as now:
         actions.quote(works.as_("contractor1"), works.project, Money.yuan(16_000), 30, "含安装", now)
     clock.forward(queries.procurement(works.project.id).opens_at - clock.now())
     shared = tmp_path / "shared"
@@ -60,7 +60,7 @@ def test_quotations_wait_for_it(
     shared_folder.note_seen(str(shared), settings.home)
 
     def open_them() -> None:
-        with act() as now:
+        with begin_write() as now:
             opening_actions.open_quotations(works.as_("worker1"), works.project, now)
 
     with unmounted(shared), pytest.raises(OSError, match="MICRO_PROJECTS_SHARED", check=is_unavailable):

@@ -31,8 +31,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import backup, startup
 from micro_projects.server.scheduler import tick
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support import ballot
 
 pytestmark = pytest.mark.founded
@@ -64,9 +64,11 @@ def started(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
 
 
 def sign_another(app: Flask) -> None:
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         place, facts = places.place("QH"), {"cycle": "FT-LH-2026", "year": 2026}
-        disclose("cycle.ended", say("又一条"), place_id=place.id, path=place.path, at=now, facts=facts)
+        disclose(
+            "cycle.ended", build_message("又一条"), place_id=place.id, path=place.path, at=now, facts=facts
+        )
     assert sign_due(app)
 
 
@@ -75,7 +77,7 @@ def test_a_district_that_is_founded_before_the_restore_destroys_nothing(
     held, settings, databases, clock, signer
 ):
     with started(replace(settings, database_url=databases.fresh("sqlite"), signer=signer), clock) as app:
-        with act() as now:
+        with begin_write() as now:
             found(now, "hash")
         tick(app)
     assert [path.exists() for path in held] == [True] * 3

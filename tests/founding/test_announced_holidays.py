@@ -17,7 +17,7 @@ from micro_projects.founding import checks
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import announced
 from support.first_day import NOTICE
 
@@ -41,7 +41,7 @@ def upgrade(inside, founded, clock, monkeypatch):
 
 def enter(*days):
     changes = calendar_file.laid_over(days, places.standing_calendar())
-    with act() as now:
+    with begin_write() as now:
         lines = [actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in changes.days]
         actions.import_calendar(CLOCK_ACTOR, lines, now)
 

@@ -16,7 +16,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import add_person
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.first_day import staff, workbook
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -193,7 +193,7 @@ def test_a_grid_is_not_made_twice_under_another_way_of_counting(inside, clock, f
 
 
 def test_a_number_that_a_later_workbook_gives_is_kept(inside, clock, founded):
-    with act() as at:
+    with begin_write() as at:
         known = add_person(CLOCK_ACTOR, counter.NAME, at, phone=counter.PHONE).id
     bring(Visits(inside, clock), "长期")
     assert people.person_with("national_id", counter.NUMBER) == known

@@ -15,7 +15,7 @@ from micro_projects.community.places.models import CalendarVersion
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.first_day import NOTICE
 from support.founded import PASSWORD
@@ -65,7 +65,7 @@ def test_a_table_that_was_only_shown_counts_for_no_limit(inside: Flask, admin: C
 
 @pytest.mark.postgres
 def test_the_release_before_can_still_add_an_edition(inside: Flask, founded: Founded) -> None:
-    with act() as now:
+    with begin_write() as now:
         before = import_calendar(CLOCK_ACTOR, [], now).id
         theirs = CalendarVersion(made_at=now, zone="Asia/Shanghai")  # numbered by the database
         db.session.add(theirs)

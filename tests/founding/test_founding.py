@@ -28,7 +28,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import read_workbook
 from micro_projects.web.context import now
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.first_day import NOTICE, PLACES, TERM, council, identity, office_workbook, staff, workbook
 
@@ -37,7 +37,7 @@ pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
 
 def found() -> actions.Founded:
     plan, _ = queries.planned(read_workbook(office_workbook()), now())
-    with act() as at:
+    with begin_write() as at:
         return actions.found(plan, at)
 
 
@@ -69,7 +69,7 @@ def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Fla
 
     first, rest = plan().begun(date(2026, 3, 2), at_once=10)
     assert (len(first.places), len(first.offices), len(first.members)) == (1, 1, 0)
-    with act() as at:
+    with begin_write() as at:
         made = actions.found(first, at)
     actions.add_rest(next(rest.in_turns()), made.administrator)  # and then the process died
     assert 1 < count(Place) < 10
@@ -81,7 +81,7 @@ def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Fla
 @pytest.mark.fast
 def test_only_once_and_not_without_an_administrator(inside: Flask) -> None:
     plan, _ = queries.planned(read_workbook(workbook({"人员": staff([("社工", "青禾区")])})), now())
-    with pytest.raises(Refused) as refused, act() as at:
+    with pytest.raises(Refused) as refused, begin_write() as at:
         actions.found(plan, at)
     assert refused.value.refusal.code == "no_administrator"
     assert count(Place) == 0
@@ -106,7 +106,7 @@ def test_a_council_and_a_community_come_later(inside: Flask) -> None:
     assert places.named("芦苇社区").code == "HW-LW"
     plan, there = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
     assert (len(plan.places), len(plan.members), there) == (0, 0, 21)
-    with pytest.raises(Refused) as refused, act() as at:
+    with pytest.raises(Refused) as refused, begin_write() as at:
         actions.add_for(CLOCK_ACTOR, plan, at)
     assert refused.value.refusal.code == "nothing_new"
 
@@ -117,7 +117,7 @@ def test_somebody_known_is_not_made_again(inside: Flask) -> None:
     rows = staff([("财务", "河湾街道")])
     rows[1][1], rows[1][2] = staff()[7][1], identity(6)
     plan, _ = queries.planned(read_workbook(workbook({"人员": rows})), now())
-    with act() as at:
+    with begin_write() as at:
         actions.add_for(CLOCK_ACTOR, plan, at)
     assert count(Person) == before
     person = people.known([identity(6)])[identity(6)]
@@ -290,13 +290,13 @@ def test_the_founding_workbook_does_not_bring_a_dismissed_administrator_back(
         return queries.planned(read_workbook(book), now())[0]
 
     first = planned("2026.4.1-2026.12.31")
-    with act() as at:
+    with begin_write() as at:
         made = actions.found(first, at)
     if not dismissed:
         clock.forward(timedelta(days=400))
         assert len(planned("2027.1.1-2027.12.31").offices) == 1
         return
-    with act() as at:
+    with begin_write() as at:
         by, term = people.actor(made.administrator, at), people.holdings(made.administrator, at)[0]
         people_actions.end_role(by, made.district, people.holding(term.id), date(2026, 3, 20), at)
     for days in (0, 60):

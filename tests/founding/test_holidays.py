@@ -16,7 +16,7 @@ from micro_projects.founding import checks
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -45,7 +45,7 @@ def test_doctor_and_the_desk_name_the_years_that_lack_them(
 
 def test_once_they_are_there_nothing_is_asked(inside: Flask, founded: Founded, clock: ManualClock) -> None:
     clock.move_to(datetime.fromisoformat("2027-02-03T09:00+08:00"))
-    with act() as at:
+    with begin_write() as at:
         lines = [
             actions.DayLine(day.date, day.working, day.name, "a notice", False)
             for day in calendar_source.rows([2027])
@@ -59,7 +59,7 @@ def test_only_who_administers_the_district_is_asked(
     inside: Flask, founded: Founded, clock: ManualClock
 ) -> None:
     clock.move_to(datetime.fromisoformat("2026-11-01T09:00+08:00"))
-    with act() as at:
+    with begin_write() as at:
         admin, person = founded.actor("admin", at), founded.actor("resident01", at).id
         people_actions.give_role(admin, places.place("FT"), person, "admin", at.date(), None, at)
     assert "年的放假安排" not in Visits(inside, clock).sees("resident01", "/desk")
@@ -73,7 +73,7 @@ def test_a_weekend_that_is_worked_shortens_no_limit_that_runs(
 
     clock.move_to(datetime.fromisoformat("2027-01-26T08:00+08:00"))
     other = {date(2027, 1, 31): True, date(2027, 2, 5): False, date(2027, 2, 8): False}
-    with act() as at:
+    with begin_write() as at:
         lines = [actions.DayLine(day, working, "春节", "a notice", False) for day, working in other.items()]
         actions.import_calendar(CLOCK_ACTOR, lines, at)
     assert ends("2027-01-25", 5) == "2027年2月1日 周一 24:00"

@@ -12,7 +12,7 @@ from micro_projects.community.people import actions, commands
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.extensions import db
 from micro_projects.founding import checks
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
@@ -22,7 +22,7 @@ PHONE = "13800000001"
 @pytest.fixture
 def found_on(founded, clock):
     """What is found on a day, where the only administrator of the whole district serves through 2026."""
-    with act():
+    with begin_write():
         db.session.execute(update(RoleHolding).filter_by(role="admin").values(until_on=date(2027, 1, 1)))
         actions.keep_secret(founded.actor("admin", clock.now()).id, "phone", PHONE)
     takes_office(founded, "resident02", "admin", "FT")

@@ -14,7 +14,7 @@ from micro_projects.community.places.actions import add_place
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.register import beside
 from support.terms import leaves, takes_office
@@ -89,7 +89,7 @@ def test_who_works_in_a_grid_sees_their_communitys_cycle(inside, founded, clock)
 
 def test_a_cycle_is_not_hidden_by_communities_that_have_none(inside, founded, clock):
     cycles.opened(founded, clock.now())
-    with act() as now:
+    with begin_write() as now:
         for number in range(5):
             add_place(
                 CLOCK_ACTOR, places.place("FT"), "community", f"FT-A{number}", f"新{number}社区", "New", now

@@ -8,7 +8,7 @@ import pytest
 
 from micro_projects.community.places import actions, queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import VISITOR, counted
 
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.played
 @pytest.fixture
 def codes(app):
     """One community more than a page describes; the new ones come first by their codes, and have no cycle."""
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         office = actions.add_place(
             CLOCK_ACTOR, queries.place("QH"), "subdistrict", "AA", "北山街道", "Beishan", now
         )

@@ -10,7 +10,7 @@ from makers.objecting import Objecting
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.founded import PASSWORD
 from support.voting import Story
@@ -84,8 +84,8 @@ def test_a_year_that_built_something_went_through_every_station(inside, clock, f
     story.freeze()
     story.to(voids.adopted(story, [story.codes] * 20).gate_unconfirmed_at)
     voids.approve(story, story.codes[0])
-    with act() as now:
-        journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
     page = client.get("/c/FT-LH/2026").text
     assert len(stations_done(page)) == 7
     assert "提案和项目都办完了" in page

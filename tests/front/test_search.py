@@ -13,14 +13,14 @@ from micro_projects.front import indexing, search_queries, search_rules
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 def put(app, clock, *things):
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         for kind, code, title, body in things:
             indexing.put(kind, code, "QH/FT/FT-LH/", title, body, now)
 
@@ -108,12 +108,12 @@ def test_a_posted_notice_is_found_in_the_same_act(client, app, founded, clock):
 
     with app.test_request_context():
         at = clock.now()
-        with act() as now:
+        with begin_write() as now:
             actions.plan(founded.actor("worker1", at), founded.place(), 2026, Pack(), dates(now), now)
         cycle = queries.cycle("FT-LH", 2026)
-        with act() as now:
+        with begin_write() as now:
             actions.decided(cycle.id, carried=True, by=founded.actor("moderator", at), now=now)
-        with act() as now:
+        with begin_write() as now:
             actions.open_cycle(founded.actor("officer", at), queries.cycle("FT-LH", 2026), now)
     assert "FT-LH-2026-C1" in client.get("/search?q=实施细则").get_data(as_text=True)
     assert found(app, "年度资金") == ["FT-LH-2026-C1"]
@@ -135,7 +135,7 @@ def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_
     def publish(said, numbers):
         clock.forward(timedelta(minutes=1))
         by, place = founded.actor("worker1", clock.now()), founded.place()
-        with counted() as asked, act() as now:
+        with counted() as asked, begin_write() as now:
             lists.publish(by, place, "services", [Entry(f"service{n}", said) for n in numbers], now)
         assert len(asked) < 40
         tick(inside)

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.voting import checks as voting_checks
 from micro_projects.voting.paper import checks as paper_checks
 from micro_projects.web.context import now
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined, papers
 from support.voting import Story
 
@@ -28,7 +28,7 @@ def withhold_newest(founded, kind: str) -> None:
     index = db.session.scalars(select(LogEntry.index).filter_by(kind=kind).order_by(LogEntry.index)).all()[-1]
     entry, log = redaction_queries.entry("QH", index)
     officer, district = (founded.actor(login, now()) for login in ("officer", "district"))
-    with act() as at:
+    with begin_write() as at:
         row = redactions.request(officer, entry, log, ["facts"], "personal", "第四十七条", at)
         redactions.confirm(district, row, log, at)
 
@@ -50,7 +50,7 @@ def year(inside, clock, founded) -> Story:
 def test_somebody_may_act_in_the_morning_and_leave_office_that_day(works: Works) -> None:
     works.screened()
     holding = db.session.scalars(select(RoleHolding).filter_by(person_id=works.as_("officer").id)).one()
-    with act() as at:
+    with begin_write() as at:
         place = db.session.get_one(Place, holding.place_id)
         people_actions.end_role(works.as_("admin"), place, holding, works.today(), at)
     works.pass_days(1)

@@ -22,7 +22,7 @@ from micro_projects.demo.meeting import first
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import boards, examined
 
 pytestmark = pytest.mark.founded
@@ -37,7 +37,7 @@ def proposal(app: Flask, clock: ManualClock, founded: Founded) -> str:
     with app.app_context(), boards.at_once():
         story = Story(app, clock, founded).begin()
         made = story.deliberating(who=AUTHOR)
-        with act() as now:
+        with begin_write() as now:
             conditions.opine(story.as_("officer"), made, TEXT.estimate, now)
         return str(made.code)
 

@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import Refused
 def test_numbers_are_found_however_their_digits_are_parted(text):
     assert pii.numbers(text)
     with pytest.raises(Refused, match="public_contact"):
-        pii.require_none("好", text)
+        pii.require_no_personal_numbers("好", text)
 
 
 @pytest.mark.parametrize(

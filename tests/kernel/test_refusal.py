@@ -2,7 +2,7 @@
 
 import pytest
 
-from micro_projects.kernel.refusal import N_, Refusal, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
 
 TOO_FEW = Refusal("too_few", N_("只有 %(present)s 人到会。"), N_("请改期。"))
 
@@ -18,10 +18,10 @@ def test_require_goes_on_or_refuses_with_the_facts():
 
 
 def test_found_keeps_what_is_there_even_when_empty():
-    assert found(0, TOO_FEW) == 0
-    assert found("", TOO_FEW) == ""
+    assert require_found(0, TOO_FEW) == 0
+    assert require_found("", TOO_FEW) == ""
     with pytest.raises(Refused):
-        found(None, TOO_FEW)
+        require_found(None, TOO_FEW)
 
 
 def test_a_refusal_is_a_conflict_unless_it_says_otherwise_and_does_not_change():

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from micro_projects.kernel.text import bigrams, line, prose, public_name
+from micro_projects.kernel.text import bigrams, clean_line, clean_paragraphs, public_name
 
 FAMILY = "\U0001f468\u200d\U0001f469\u200d\U0001f467"
 typed = st.text(
@@ -36,23 +36,23 @@ typed = st.text(
     ],
 )
 def test_a_line(raw, kept):
-    assert line(raw) == kept
+    assert clean_line(raw) == kept
 
 
 def test_clean_keeps_paragraphs():
     raw = "\r\n\r\n 第一段 \r\n\r\n\r\n\u200b\r\n第二段\u2028第三行\x0b\x00 \r"
-    assert prose(raw) == "第一段\n\n第二段\n第三行"
+    assert clean_paragraphs(raw) == "第一段\n\n第二段\n第三行"
 
 
 @given(typed)
 def test_once_is_enough_and_nothing_hidden_stays(raw):
-    for kept in (line(raw), prose(raw)):
+    for kept in (clean_line(raw), clean_paragraphs(raw)):
         assert is_normalized("NFC", kept)
         hidden = {c for c in kept if category(c) in ("Cc", "Cf", "Cs")} - {"\n", "\u200d"}
         assert not hidden
-    assert line(line(raw)) == line(raw)
-    assert prose(prose(raw)) == prose(raw)
-    assert "\n" not in line(raw)
+    assert clean_line(clean_line(raw)) == clean_line(raw)
+    assert clean_paragraphs(clean_paragraphs(raw)) == clean_paragraphs(raw)
+    assert "\n" not in clean_line(raw)
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_public_names(name, shown):
 def test_a_public_name_never_shows_all_of_a_longer_name(name):
     assert public_name(name).endswith("**")
     assert len(public_name(name)) <= 6
-    letters = "".join(c for c in line(name) if c.isalnum())
+    letters = "".join(c for c in clean_line(name) if c.isalnum())
     assert len(letters) < 2 or letters not in public_name(name)
 
 

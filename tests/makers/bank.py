@@ -27,7 +27,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 OWN = "4000021209200001234"
@@ -88,7 +88,7 @@ class Bank(Works):
     @kept
     def with_account(self) -> Bank:
         """The paying account is entered."""
-        with act() as now:
+        with begin_write() as now:
             details = Details(OWN, "工商银行深圳莲花支行", "102584000002")
             account_actions.open_account(self.as_("finance"), self.place, "莲花社区居委会", details, now)
         return self
@@ -96,7 +96,7 @@ class Bank(Works):
     @kept
     def entered(self, n: int = 1, number: str = "") -> PayeeAccount:
         """A firm says where it is paid."""
-        with act() as now:
+        with begin_write() as now:
             details = Details(number or NUMBERS[n], "建设银行深圳青禾支行")
             return account_actions.enter_account(self.as_(f"contractor{n}"), name(n), details, now)
 
@@ -104,7 +104,7 @@ class Bank(Works):
     def confirmed(self, n: int = 1, number: str = "") -> PayeeAccount:
         """Entered, and confirmed by a call."""
         account = self.entered(n, number)
-        with act() as now:
+        with begin_write() as now:
             finance = self.as_("finance")
             firm = queries.served(credit(n), finance)
             account_actions.confirm_account(finance, firm, account, number or NUMBERS[n], "0000-1", now)
@@ -113,7 +113,7 @@ class Bank(Works):
     @kept
     def ordered(self, *numbers: int) -> PaymentOrder:
         """Payments of the project in one order."""
-        with act() as now:
+        with begin_write() as now:
             codes = [payment_code(self.code, number) for number in numbers]
             return order_actions.make_order(self.as_("finance"), self.place, codes, now)
 
@@ -123,7 +123,7 @@ class Bank(Works):
         for n, amount in enumerate(yuan, 1):
             number = self.requested("advance", amount, invoice=f"{self.code}-{n}")
             for login, do in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
-                with act() as now:
+                with begin_write() as now:
                     do(self.as_(login), self.project, projects.payment(self.project.id, number), now)
         return self
 
@@ -138,7 +138,7 @@ class Bank(Works):
     def taken_back(self, number: int = 1) -> Bank:
         """Two people say that a payment came back: it is reversed."""
         for login, do in (("finance", self._propose), ("officer", reversals.confirm_reversal)):
-            with act() as now:
+            with begin_write() as now:
                 do(self.as_(login), self.project, projects.payment(self.project.id, number), now)
         return self
 
@@ -148,7 +148,7 @@ class Bank(Works):
 
     def confirm_explanations(self) -> None:
         """The sub-district officer confirms every explanation that waits for a second person."""
-        with act() as now:
+        with begin_write() as now:
             if pending := [one.review.id for one in review_queries.list_pending(self.place.id)]:
                 review_actions.confirm_explanations(self.as_("officer"), self.place, pending, now)
 
@@ -158,5 +158,5 @@ class Bank(Works):
         assert not read.faults
         ready = statement_file.ready(self.account, data, read.statements)
         given = (self.as_("finance"), self.place, self.account, ready)
-        with act() as now:
+        with begin_write() as now:
             return statement_actions.import_statement(*given, now)

@@ -23,12 +23,12 @@ from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.execution.project import parties
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 def own(w: Works) -> PayingAccount:
     """What the community pays from."""
-    return found(queries.paying_account(w.founded.place().id), refusals.NO_PAYING_ACCOUNT)
+    return require_found(queries.paying_account(w.founded.place().id), refusals.NO_PAYING_ACCOUNT)
 
 
 def enter(w: Works, by: Actor, now: datetime, n: int) -> None:

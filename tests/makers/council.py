@@ -22,8 +22,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
 from micro_projects.server.scheduler import tick
-from micro_projects.web.i18n.messages import AgendaDue, say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import AgendaDue, build_message
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 if TYPE_CHECKING:
@@ -47,7 +47,9 @@ class Waiting:
         """It waits, until it is told not to."""
         if not self.due:
             return []
-        return [AgendaDue(self.subject, "X-1", say("提案一"), say("%(text)s", text=self.text))]
+        return [
+            AgendaDue(self.subject, "X-1", build_message("提案一"), build_message("%(text)s", text=self.text))
+        ]
 
     def motion_decided(self, subject_id: int, choice: str, by: Actor, now: datetime) -> None:
         """Remember the choice."""
@@ -94,9 +96,9 @@ class Council:
         return queries.session(self.code)
 
     @property
-    def hall(self) -> hall.Hall:
+    def hall(self) -> hall.SessionState:
         """Everything about it."""
-        return hall.hall(self.session)
+        return hall.load_session_state(self.session)
 
     @property
     def moderator(self) -> Actor:
@@ -118,7 +120,7 @@ class Council:
     def convene(self, *topics: str, days: int = 4, **more: Any) -> CouncilSession:
         """Call a session."""
         by = self.as_("officer") if more.get("third") else self.moderator
-        with act() as now:
+        with begin_write() as now:
             session = convening_actions.convene(
                 by, self.founded.place(), now + timedelta(days=days), "二楼会议室", now, topics=topics, **more
             )
@@ -129,20 +131,20 @@ class Council:
     def begin(self) -> None:
         """It is time: check-in begins."""
         self.clock.move_to(self.session.starts_at)
-        with act() as now:
+        with begin_write() as now:
             actions.begin(self.moderator, self.session, now)
 
     @kept
     def come(self, *members: int, channel: str = "in_person") -> None:
         """Members check in."""
         for n in members:
-            with act() as now:
+            with begin_write() as now:
                 actions.check_in(self.moderator, self.session, self.member(n).id, channel, now)
 
     def go(self, *members: int) -> None:
         """Members leave."""
         for n in members:
-            with act() as now:
+            with begin_write() as now:
                 actions.leave(self.member(n), self.session, self.member(n).id, now)
 
     @kept
@@ -150,7 +152,7 @@ class Council:
         """Called, checked in, opened."""
         self.begin()
         self.come(*range(1, present + 1))
-        with act() as now:
+        with begin_write() as now:
             actions.open_session(self.moderator, self.session, now)
 
     def item(self, number: int = 1) -> AgendaItem:
@@ -164,52 +166,52 @@ class Council:
     @kept
     def open_item(self, number: int = 1) -> None:
         """The chair begins an item."""
-        with act() as now:
+        with begin_write() as now:
             motion_actions.open_item(self.moderator, self.session, self.item(number), now)
 
     def put_off(self, number: int = 1) -> None:
         """The chair leaves an item for the next session."""
-        with act() as now:
+        with begin_write() as now:
             actions.put_off(self.moderator, self.session, self.item(number), now)
 
     def move(self, kind: str, text: str = "", by: int = 1, item: int = 1) -> Motion:
         """A member moves."""
-        with act() as now:
+        with begin_write() as now:
             return motion_actions.move_motion(self.member(by), self.session, self.item(item), kind, text, now)
 
     def second(self, motion: int, by: int = 2) -> None:
         """A member seconds."""
-        with act() as now:
+        with begin_write() as now:
             motion_actions.second(self.member(by), self.session, self.motion(motion), now)
 
     def call(self, motion: int = 1, form: str = "open") -> str:
         """The chair calls the vote, in a form."""
-        with act() as now:
+        with begin_write() as now:
             return vote_actions.call_vote(self.moderator, self.session, self.motion(motion), now, form)
 
     def call_off(self, motion: int = 1) -> None:
         """The chair stops a secret vote."""
-        with act() as now:
+        with begin_write() as now:
             vote_actions.call_off(self.moderator, self.session, self.motion(motion), now)
 
     def pass_over(self, n: int, motion: int = 1) -> None:
         """Whoever is called does not answer."""
-        with act() as now:
+        with begin_write() as now:
             vote_actions.pass_over(self.moderator, self.session, self.motion(motion), self.member(n).id, now)
 
     def divide(self, motion: int, *parts: str) -> list[Motion]:
         """The chair divides a motion."""
-        with act() as now:
+        with begin_write() as now:
             return motion_actions.divide(self.moderator, self.session, self.motion(motion), parts, now)
 
     def withdraw(self, motion: int, by: int = 1) -> None:
         """The mover takes it back."""
-        with act() as now:
+        with begin_write() as now:
             motion_actions.withdraw(self.member(by), self.session, self.motion(motion), now)
 
     def challenge(self, n: int, item: int = 1, by: int = 21) -> None:
         """A member says in writing that another has an interest."""
-        with act() as now:
+        with begin_write() as now:
             recusal_actions.challenge(
                 self.member(by), self.session, self.item(item), self.member(n).id, "同一家公司", now
             )
@@ -218,12 +220,12 @@ class Council:
         """Members vote."""
         for choice, members in (("yes", yes), ("no", no), ("abstain", abstain)):
             for n in members:
-                with act() as now:
+                with begin_write() as now:
                     vote_actions.vote(self.member(n), self.session, self.motion(motion), choice, now)
 
     def recuse(self, n: int, item: int = 1, reason: str = "亲属住在三号楼") -> None:
         """A member stands aside."""
-        with act() as now:
+        with begin_write() as now:
             recusal_actions.recuse(
                 self.member(n), self.session, self.item(item), self.member(n).id, reason, now
             )
@@ -231,34 +233,34 @@ class Council:
     def declare(self, motion: int = 1) -> str:
         """The chair declares, once those who have not voted were waited for."""
         try:
-            with act() as now:
+            with begin_write() as now:
                 return vote_actions.declare(self.moderator, self.session, self.motion(motion), now)
         except Refused as refused:
             if refused.refusal.code != "too_soon":
                 raise
             self.clock.move_to(refused.facts["until"])
-        with act() as now:
+        with begin_write() as now:
             return vote_actions.declare(self.moderator, self.session, self.motion(motion), now)
 
     def close(self) -> bool:
         """The chair closes."""
-        with act() as now:
+        with begin_write() as now:
             return actions.close(self.moderator, self.session, now)
 
     def draw(self, number: str = "352164") -> None:
         """The signers are drawn: dice thrown, entered by two."""
-        with act() as now:
+        with begin_write() as now:
             minutes_actions.name_lot(self.moderator, self.session, "", None, now)
         self.clock.forward(timedelta(minutes=6))
         for login in ("moderator", "worker1"):
-            with act() as now:
+            with begin_write() as now:
                 minutes_actions.enter_number(self.as_(login), self.session, number, now)
 
     def sign(self) -> None:
         """Everybody who must signs."""
         for line in queries.sign_lines(self.session.id):
             if self.session.state == "minutes_drafted":
-                with act() as now:
+                with begin_write() as now:
                     actor = self._actor(line.person_id)
                     minutes_actions.sign(actor, self.session, now)
 

@@ -10,7 +10,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 NAME, NUMBER, PHONE = "王秀兰", "11010519491231002X", "13800138000"
 NEW_PHONE = "13900139000"
@@ -44,7 +44,7 @@ def add(visits: Visits, worker: str = "worker1", place: str = "FT-LH", **other: 
 def print_slip(person: int) -> str:
     """The code of a new activation slip for a resident."""
     fresh()
-    with act() as now:
+    with begin_write() as now:
         drawn = activating.draw([person])
         activating.put_in_force(CLOCK_ACTOR, people.entry_of(person).place_id, drawn, now)
     return drawn[person]

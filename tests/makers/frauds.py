@@ -27,7 +27,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import boards
 from support.kept import kept
 
@@ -96,7 +96,7 @@ class Town(Bank):
             cost = Money.yuan(max(job.quotes.values()) * 103 // 100)
             self.born(cost, job.kind, f"resident{n % 40 + 1:02d}", job.title)
             self.codes[job.title] = self.code
-            with act() as now:
+            with begin_write() as now:
                 opens = max(procurement_actions.earliest(self.project, now), now + timedelta(days=1))
                 text = f"{job.title}：按立项文本报价。"
                 procurement_actions.procure(self.as_("officer"), self.project, text, opens, now)
@@ -110,7 +110,7 @@ class Town(Bank):
                 self.as_(f"contractor{min(job.quotes, key=job.quotes.__getitem__)}").id
             )
             assert firm is not None
-            with act() as now:
+            with begin_write() as now:
                 opening_actions.open_quotations(self.as_("worker1"), self.project, now)
                 award_actions.award(self.as_("officer"), self.project, firm.id, "报价最低", now)
 
@@ -121,12 +121,12 @@ class Town(Bank):
             self.at(job.title)
             yuan = min(job.quotes.values())
             advance = yuan // 5
-            with act() as now:
+            with begin_write() as now:
                 terms, parts = self.terms(yuan, advance), self.parts(((100, yuan - advance),))
                 contract_actions.contract(self.as_("officer"), self.project, terms, parts, now)
         self.pass_days(1)
         for job in jobs:
-            with act() as now:
+            with begin_write() as now:
                 project_actions.start(self.as_("worker1"), self.at(job.title).project, now)
 
     @kept
@@ -137,14 +137,14 @@ class Town(Bank):
             contract = projects.contract(self.project.id)
             assert contract is not None
             firm = min(job.quotes, key=job.quotes.__getitem__)
-            with act() as now:
+            with begin_write() as now:
                 invoice = (credit(firm), f"{self.code}-1")
                 by = self.as_(f"contractor{firm}")
                 payments.request_payment(by, self.project, "advance", None, contract.advance, invoice, now)
         for login, do in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
             self.clock.forward(pause)
             for job in jobs:
-                with act() as now:
+                with begin_write() as now:
                     project = self.at(job.title).project
                     do(self.as_(login), project, projects.payment(project.id, 1), now)
 
@@ -152,11 +152,11 @@ class Town(Bank):
     def varied(self, title: str, yuan: int) -> None:
         """The work's only part becomes dearer, which an officer alone may agree to."""
         self.at(title)
-        with act() as now:
+        with begin_write() as now:
             part = projects.milestone(self.project.id, 1)
             more = (Money.yuan(yuan), 0, False, "现场情况有变。")
             variation_actions.propose_variation(self.as_("worker1"), self.project, part, *more, now)
-        with act() as now:
+        with begin_write() as now:
             variation_actions.confirm_variation(self.as_("officer"), self.project, now)
 
     # -- what no rule refuses --------------------------------------------------------------------
@@ -184,10 +184,10 @@ class Town(Bank):
         """With slips that were never handed out somebody opens ten residents' accounts from one computer."""
         for n in range(10):
             said = Newcomer("何某", f"NEW000010{n}", f"1380000010{n}")
-            with act() as now:
+            with begin_write() as now:
                 person = people_actions.add_person(CLOCK_ACTOR, **said._asdict(), now=now).id
                 people_actions.enrol(self.place.id, None, person, f"9-90{n}", now)
-            with act() as now:
+            with begin_write() as now:
                 macs = {person: bytes([n]) * 32}
                 (slip,) = activating.let_serve(CLOCK_ACTOR, self.place.id, macs, now)
                 activating.activate(
@@ -208,7 +208,7 @@ class Town(Bank):
         twice = Entry(self.today(), Money.yuan(-2_600), "青禾商行", "755900000000088888", f"{code}-P1 补付")
         self.imported(csv_of([*known, none, twice], Money.yuan(900_000)))
         line = db.session.scalars(select(BankLine).where(BankLine.amount == Money.yuan(-2_600))).one()
-        with act() as now:
+        with begin_write() as now:
             finance = self.as_("finance")
             match_actions.settle(finance, self.place, self.account, line, "other_money", "和项目无关。", now)
         self.confirm_explanations()

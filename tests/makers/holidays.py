@@ -8,12 +8,12 @@ from datetime import date, datetime, timedelta
 from micro_projects.community.places import actions, queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def enter(working: Mapping[date, bool]) -> None:
     """A new edition of the calendar, in which these days are other."""
-    with act() as now:
+    with begin_write() as now:
         days = {**queries.calendar().days, **working}
         lines = [actions.DayLine(on, worked, "", "a notice", False) for on, worked in days.items()]
         actions.import_calendar(CLOCK_ACTOR, lines, now)

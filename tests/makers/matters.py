@@ -9,7 +9,7 @@ from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import actions, handling_actions, queries, reply_actions
 from micro_projects.neighbourhood.service_requests.actions import Stranger
 from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @dataclass
@@ -24,25 +24,25 @@ class Reported(Works):
         **more: Stranger,
     ) -> Matter:
         """Somebody reports something; nobody signed in for an empty name."""
-        with act() as now:
+        with begin_write() as now:
             by = self.as_(who) if who else actions.VISITOR
             return actions.report(by, self.project, topic, text, now, **more)
 
     def answer(self, matter: Matter, who: str, text: str = "已经修好，复查过") -> Matter:
         """The office that holds it answers."""
-        with act() as now:
+        with begin_write() as now:
             handling_actions.answer(self.as_(who), matter, text, now)
         return self.read(matter)
 
     def solved(self, matter: Matter, who: str = "resident05") -> Matter:
         """The reporter says yes."""
-        with act() as now:
+        with begin_write() as now:
             reply_actions.confirm(self.as_(who), matter, now)
         return self.read(matter)
 
     def not_solved(self, matter: Matter, who: str = "resident05") -> Matter:
         """The reporter says no."""
-        with act() as now:
+        with begin_write() as now:
             reply_actions.deny(self.as_(who), matter, "还是晃", now)
         return self.read(matter)
 

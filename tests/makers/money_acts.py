@@ -52,7 +52,7 @@ from micro_projects.execution.settlement import reply_actions as settlement_repl
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 Try = Callable[[Works, Actor, datetime, int], Any]
 T = TypeVar("T")
@@ -70,19 +70,19 @@ def on_speaker(do: Callable[..., Any]) -> Try:
 
     def tried(works: Works, by: Actor, now: datetime, n: int) -> None:
         firm = queries.contractor(credit(1))
-        do(by, firm, found(firm_queries.open_change(firm.id), refusals.NO_SUCH_PART).id, now)
+        do(by, firm, require_found(firm_queries.open_change(firm.id), refusals.NO_SUCH_PART).id, now)
 
     return tried
 
 
 def pick(things: Sequence[T], n: int) -> T:
     """One of what there is; refused when there is nothing."""
-    return found(things[n % len(things)] if things else None, refusals.NO_SUCH_PART)
+    return require_found(things[n % len(things)] if things else None, refusals.NO_SUCH_PART)
 
 
 def milestone(w: Works, n: int) -> Milestone:
     """One of the newest contract's."""
-    contract = found(queries.newest_contract(w.project.id), refusals.NO_SUCH_PART)
+    contract = require_found(queries.newest_contract(w.project.id), refusals.NO_SUCH_PART)
     return pick(queries.milestones(contract.id), n)
 
 
@@ -129,7 +129,7 @@ def invite(again: bool) -> Try:
 
 def award(w: Works, by: Actor, now: datetime, n: int) -> None:
     """To one of those who quoted."""
-    invitation = found(queries.procurement(w.project.id), refusals.NO_SUCH_PART)
+    invitation = require_found(queries.procurement(w.project.id), refusals.NO_SUCH_PART)
     firm = pick(queries.quotations(invitation.id), n)[1]
     procurement_award_actions.award(by, w.project, firm.id, WHY, now)
 

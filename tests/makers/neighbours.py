@@ -16,7 +16,7 @@ from micro_projects.neighbourhood.mediation import queries as cases
 from micro_projects.neighbourhood.mediation import talking_actions as talking
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 PARTY, OTHER, MEDIATOR, COUNSEL = "resident41", "resident45", "moderator2", "worker3"
 SECRETS = ("楼上半夜拖椅子", "孩子小爱跑", "房东不退押金")
@@ -29,7 +29,7 @@ def exchanged() -> None:
     at = now()
     today = at.astimezone(ZONE).date()
     firm, resident = made.actor("contractor4", at), made.actor("resident30", at)
-    with act() as when:
+    with begin_write() as when:
         until = date(today.year + 1, today.month, 1)
         partner = exchange.draft(
             made.actor("committee", at),
@@ -42,33 +42,35 @@ def exchanged() -> None:
             until,
             when,
         )
-    with act() as when:
+    with begin_write() as when:
         exchange.sign(firm, partner, when)
-    with act() as when:
+    with begin_write() as when:
         exchange.offer(firm, partner, "care", "上门理发", when)
         need = needs.register(resident, made.place(), "care", "妈妈下不了楼", when)
-    with act() as when:
+    with begin_write() as when:
         needs.list_(made.actor("worker1", at), need, "上门理发", "care", None, when)
-    with act() as when:
+    with begin_write() as when:
         needs.take(firm, need, when)
 
 
 def confided() -> None:
     """A mediation that goes on, and a question to the legal counsel."""
     made = again()
-    with act() as when:
+    with begin_write() as when:
         for login, role in ((MEDIATOR, "mediator"), (COUNSEL, "counsel")):
             person = made.actor(login, when).id
-            people.hold(CLOCK_ACTOR, made.community, person, role, when.astimezone(ZONE).date(), None, when)
+            people.add_role_holding(
+                CLOCK_ACTOR, made.community, person, role, when.astimezone(ZONE).date(), None, when
+            )
     party, other = made.actor(PARTY, now()), made.actor(OTHER, now())
-    with act() as when:
+    with begin_write() as when:
         case = mediation.request(party, made.place(), "neighbours", SECRETS[0], when)
         code = cases.course(cases.case(party, case.token))[0].code
-    with act() as when:
+    with begin_write() as when:
         mediation.answer_invitation(other, base32.grouped(code, 4), True, when)
     for one in (party, other):
-        with act() as when:
+        with begin_write() as when:
             mediation.answer_mediator(one, cases.case(one, case.token), True, when)
-    with act() as when:
+    with begin_write() as when:
         talking.say(other, cases.case(other, case.token), SECRETS[1], when)
         legal.ask(party, made.place(), SECRETS[2], when)

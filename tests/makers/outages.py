@@ -11,12 +11,12 @@ from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def down(clock: ManualClock, until: datetime, *, served: bool = True) -> None:
     """From now until then; `served`: whether the pages are back with the clock."""
-    with act() as now:
+    with begin_write() as now:
         db.session.execute(update(Heartbeat).values(seen_at=now))
     look(served=True)
     clock.move_to(until)
@@ -25,5 +25,5 @@ def down(clock: ManualClock, until: datetime, *, served: bool = True) -> None:
 
 def look(*, served: bool) -> None:
     """The clockwork asks for a page."""
-    with act() as now:
+    with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, served, now)

@@ -16,7 +16,7 @@ from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 VOLUNTEERS = ("resident11", "resident13", "resident15", "resident17", "resident19")
@@ -42,7 +42,7 @@ class Watched(Works):
         """Born and funded; `who` put themselves forward; the call is over."""
         self.born()
         for login in who:
-            with act() as now:
+            with begin_write() as now:
                 supervision_actions.consent(self.as_(login), self.project, now)
         self.pass_days(5)
         return self
@@ -50,7 +50,7 @@ class Watched(Works):
     @kept
     def prepared(self) -> Lot:
         """The lot, waiting for its number."""
-        with act() as now:
+        with begin_write() as now:
             return seat_actions.prepare_lot(
                 self.as_("moderator"), self.project, "福彩3D第2026123期", now + timedelta(hours=1), now
             )
@@ -66,7 +66,7 @@ class Watched(Works):
         """A lot's number entered twice."""
         self.pass_days(0.1)
         for login in ("worker1", "affairs"):
-            with act() as now:
+            with begin_write() as now:
                 lots.enter_number(self.as_(login), lot, "385", now)
         return self
 
@@ -98,7 +98,7 @@ class Watched(Works):
     @kept
     def found(self, severity: str = "defect", text: str = "座椅螺丝没有拧紧") -> Finding:
         """A finding of the first supervisor."""
-        with act() as now:
+        with begin_write() as now:
             return finding_actions.raise_finding(
                 self.as_(self.seated()[0]), self.project.subject, severity, text, now
             )
@@ -106,6 +106,6 @@ class Watched(Works):
     @kept
     def answered(self, finding: Finding, text: str = "已经拧紧并复检") -> Finding:
         """Answered by a worker."""
-        with act() as now:
+        with begin_write() as now:
             finding_actions.answer(self.as_("worker1"), finding, text, now)
         return finding

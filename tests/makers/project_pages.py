@@ -13,7 +13,7 @@ from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.hooks import calls
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @dataclass
@@ -54,17 +54,17 @@ class ProjectPages:
     def carried(self) -> None:
         """The council agrees to the variation."""
         works = self.works
-        with act() as now:
+        with begin_write() as now:
             calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
 
     def next_firm(self, login: str, yuan: int) -> None:
         """After a replacement: the rest as one milestone, without an advance, begun."""
         works = self.works
-        with act() as now:
+        with begin_write() as now:
             rest = ("余下的工作", now + timedelta(days=1), now)
             procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
         works.quoted(**{login: yuan}).awarded(login)
-        with act() as now:
+        with begin_write() as now:
             terms, parts = works.terms(yuan, 0), works.parts(((100, yuan),))
             contract_actions.contract(works.as_("officer"), works.project, terms, parts, now)
         works.executing()

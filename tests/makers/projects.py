@@ -48,7 +48,7 @@ from micro_projects.supervision.oversight import queries as oversight
 from micro_projects.supervision.oversight.models import Candidate
 from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 if TYPE_CHECKING:
@@ -108,7 +108,7 @@ class Works(Story):
         """
         project, by = self.project, self.as_("moderator")
         people = [self.as_(login).id for login in logins]
-        with act() as now:
+        with begin_write() as now:
             call = oversight.supervision(project.id)
             call.consent_until, call.load = now, 99
             due = now + timedelta(seconds=1)
@@ -120,7 +120,7 @@ class Works(Story):
             db.session.add_all(drawn.values())
             seat_actions._disclose_population(project, lot, drawn, "", now)
         self.clock.move_to(due)
-        with act() as now:
+        with begin_write() as now:
             for login in ("worker1", "affairs"):
                 lots.enter_number(self.as_(login), lot, "385", now)
             for seat in oversight.seats(project.id):
@@ -138,7 +138,7 @@ class Works(Story):
     ) -> Works:
         """Approved and funded; without the year before it."""
         proposal = self.draft(replace(TEXT, title=title, estimate=cost, kind=kind), who)
-        with act() as now:
+        with begin_write() as now:
             # a project has its proposal's public code, which only a submitted one has
             proposal.subject.code = f"FT-LH-{now.year}-{900 + proposal.id % 100}"
             db.session.flush()
@@ -152,7 +152,7 @@ class Works(Story):
     def registered(self, *numbers: int) -> Works:
         """Firms of contractor1, contractor2 …"""
         for n in numbers or (1, 2, 3):
-            with act() as now:
+            with begin_write() as now:
                 firm_actions.register_contractor(self.as_(f"contractor{n}"), self.firm(n), now)
         return self
 
@@ -166,7 +166,7 @@ class Works(Story):
     @kept
     def procuring(self) -> Works:
         """Quotations invited until tomorrow, or as soon as the rule pack lets several be opened."""
-        with act() as now:
+        with begin_write() as now:
             first = procurement_actions.earliest(self.project, now)
             procurement_actions.procure(
                 self.as_("officer"),
@@ -181,7 +181,7 @@ class Works(Story):
     def quoted(self, **yuan: int) -> Works:
         """Sealed quotations by login, opened together."""
         for login, amount in (yuan or {"contractor1": 16_000}).items():
-            with act() as now:
+            with begin_write() as now:
                 procurement_actions.quote(
                     self.as_(login), self.project, Money.yuan(amount), 30, "含安装", now
                 )
@@ -193,7 +193,7 @@ class Works(Story):
         invitation = queries.procurement(self.project.id)
         assert invitation is not None
         self.pass_days((invitation.opens_at - self.now) / timedelta(days=1))
-        with act() as now:
+        with begin_write() as now:
             procurement_opening_actions.open_quotations(self.as_("worker1"), self.project, now)
         return self
 
@@ -202,7 +202,7 @@ class Works(Story):
         """Awarded, E1 over."""
         firm = queries.contractor_of(self.as_(login).id)
         assert firm is not None
-        with act() as now:
+        with begin_write() as now:
             procurement_award_actions.award(self.as_("officer"), self.project, firm.id, "报价合理", now)
         self.pass_days(14)
         return self
@@ -229,7 +229,7 @@ class Works(Story):
     @kept
     def contracted(self, **terms: int) -> Works:
         """Signed."""
-        with act() as now:
+        with begin_write() as now:
             contract_actions.contract(
                 self.as_("officer"), self.project, self.terms(**terms), self.parts(), now
             )
@@ -238,7 +238,7 @@ class Works(Story):
     @kept
     def executing(self) -> Works:
         """Begun."""
-        with act() as now:
+        with begin_write() as now:
             actions.start(self.as_("worker1"), self.project, now)
         return self
 
@@ -250,7 +250,7 @@ class Works(Story):
     @kept
     def delivered(self, number: int) -> Works:
         """One milestone shown."""
-        with act() as now:
+        with begin_write() as now:
             milestone = queries.milestone(self.project.id, number)
             milestone_actions.deliver(self.as_("contractor1"), self.project, milestone, "已完成", now)
         return self
@@ -258,7 +258,7 @@ class Works(Story):
     @kept
     def inspected(self, number: int) -> Works:
         """One milestone looked at."""
-        with act() as now:
+        with begin_write() as now:
             milestone = queries.milestone(self.project.id, number)
             milestone_actions.inspect(self.as_(SUPERVISOR), self.project, milestone, True, "", now)
         return self
@@ -268,7 +268,7 @@ class Works(Story):
         """Milestones shown, looked at, confirmed."""
         for number in numbers:
             self.delivered(number).inspected(number)
-            with act() as now:
+            with begin_write() as now:
                 milestone = queries.milestone(self.project.id, number)
                 milestone_actions.verify(self.as_("worker1"), self.project, milestone, True, "", now)
         return self
@@ -276,7 +276,7 @@ class Works(Story):
     @kept
     def requested(self, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> int:
         """A payment request; its number."""
-        with act() as now:
+        with begin_write() as now:
             milestone = queries.milestone(self.project.id, number) if number else None
             request = payment_actions.request_payment(
                 self.as_("contractor1"),
@@ -293,11 +293,11 @@ class Works(Story):
     def paid(self, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> Works:
         """Requested, verified, released by three people."""
         which = self.requested(kind, yuan, number, invoice)
-        with act() as now:
+        with begin_write() as now:
             payment_actions.verify_payment(
                 self.as_("worker1"), self.project, queries.payment(self.project.id, which), now
             )
-        with act() as now:
+        with begin_write() as now:
             payment_actions.release_payment(
                 self.as_("finance"), self.project, queries.payment(self.project.id, which), now
             )
@@ -306,7 +306,7 @@ class Works(Story):
     @kept
     def asked_to_accept(self) -> Works:
         """The contractor says that all is done."""
-        with act() as now:
+        with begin_write() as now:
             acceptance_actions.request_acceptance(self.as_("contractor1"), self.project, "全部完成", now)
         return self
 
@@ -319,7 +319,7 @@ class Works(Story):
     @kept
     def looked_at(self, *but: int) -> Works:
         """Everything not looked at yet is good, but some."""
-        with act() as now:
+        with begin_write() as now:
             ticks = dict.fromkeys((n for n in self.items("waiting") if n not in but), "passed")
             acceptance_check_actions.tick(self.as_(SUPERVISOR), self.project, ticks, now)
         return self
@@ -327,10 +327,10 @@ class Works(Story):
     @kept
     def photo(self, login: str) -> int:
         """A photo somebody put to the project."""
-        with act() as now:
+        with begin_write() as now:
             prepared = prepare_photo(BytesIO(picture(size=(40, 30))))
             project = self.project
-            kept = file_actions.keep(
+            kept = file_actions.attach_file(
                 self.as_(login), prepared, project.ref, project.place_id, project.path, "现场", now
             )
             return kept.id
@@ -339,7 +339,7 @@ class Works(Story):
     def failed(self, number: int, text: str = "松动", days: int | None = None) -> Works:
         """A supervisor finds one item at fault."""
         fault = Fault(text, self.photo(SUPERVISOR), days)
-        with act() as now:
+        with begin_write() as now:
             acceptance_check_actions.fail(self.as_(SUPERVISOR), self.project, number, fault, now)
         return self
 
@@ -347,7 +347,7 @@ class Works(Story):
     def mended(self, number: int) -> Works:
         """The contractor shows it mended."""
         photo = self.photo("contractor1")
-        with act() as now:
+        with begin_write() as now:
             acceptance_check_actions.mend(self.as_("contractor1"), self.project, number, "已加固", photo, now)
         return self
 
@@ -357,7 +357,7 @@ class Works(Story):
         for number in self.items("failed"):
             self.mended(number)
         for number in self.items("answered"):
-            with act() as now:
+            with begin_write() as now:
                 acceptance_check_actions.pass_again(self.as_(SUPERVISOR), self.project, number, "", None, now)
         return self
 
@@ -369,7 +369,7 @@ class Works(Story):
         if self.items("waiting"):
             self.looked_at()
         self.rectified()
-        with act() as now:
+        with begin_write() as now:
             acceptance_actions.accept(self.as_("officer"), self.project, self.hand_over(), now)
         return self
 
@@ -381,38 +381,38 @@ class Works(Story):
     def settled(self) -> Works:
         """E3 over, the contractor agrees, the final account closed."""
         self.pass_days(14)
-        with act() as now:
+        with begin_write() as now:
             settlement_reply_actions.agree(self.as_("contractor1"), self.project, now)
-        with act() as now:
+        with begin_write() as now:
             settlement_actions.settle(self.as_("finance"), self.project, "账目核对一致", now)
         return self
 
     def put_to_terminate(self, reason: str = "单位失联", fault: str = "nobody") -> None:
         """Proposed, and the firm heard."""
-        with act() as now:
+        with begin_write() as now:
             termination_actions.propose_termination(self.as_("worker1"), self.project, reason, fault, now)
         if queries.contract(self.project.id) is not None:
-            with act() as now:
+            with begin_write() as now:
                 termination_actions.say_its_side(self.as_("contractor1"), self.project, "我们有困难", now)
 
     @kept
     def terminating(self, reason: str = "单位失联", fault: str = "nobody") -> Works:
         """The same, carried by the council."""
         self.put_to_terminate(reason, fault)
-        with act() as now:
+        with begin_write() as now:
             calls("motion_decided", "project.terminate", self.project.id, "carry", self.as_("moderator"), now)
         return self
 
     @kept
     def replaced(self, fault: str = "nobody") -> Works:
         """Another firm is to take over: proposed, the firm heard, finance agrees."""
-        with act() as now:
+        with begin_write() as now:
             replacement_actions.propose_replacement(
                 self.as_("officer"), self.project, "停工四十天", fault, now
             )
-        with act() as now:
+        with begin_write() as now:
             termination_actions.say_its_side(self.as_("contractor1"), self.project, "我们有困难", now)
-        with act() as now:
+        with begin_write() as now:
             replacement_actions.replace(self.as_("finance"), self.project, now)
         return self
 
@@ -437,7 +437,7 @@ class Works(Story):
                 self.pass_days(due / timedelta(days=1) + 0.01)
             lot = self.lots()[0]
             for login in ("worker1", "affairs"):
-                with act() as now:
+                with begin_write() as now:
                     lots.enter_number(self.as_(login), lot, number, now)
             if lot.drawn_at is None:  # the clock draws from many
                 self.pass_days(0.01)
@@ -464,7 +464,7 @@ class Works(Story):
     def answered(self, yes: int, no: int = 0, mark: int = 4) -> Works:
         """So many of those asked answer."""
         for n, who in enumerate(self.drawn()[: yes + no]):
-            with act() as now:
+            with begin_write() as now:
                 answer_actions.answer(who, self.project, Said(n < yes, mark), now)
         return self
 
@@ -478,7 +478,7 @@ def tied(works: Works, login: str) -> None:
     assert invitation is not None
     assert firm is not None
     tie = {"contractor_id": firm.id, "person_id": works.as_(login).id, "role": "officer", "why": "phone"}
-    with act() as now:
+    with begin_write() as now:
         db.session.add(BidderTie(procurement_id=invitation.id, at=now, **tie))
 
 

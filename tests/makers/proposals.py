@@ -21,12 +21,12 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import tick
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 if TYPE_CHECKING:
@@ -100,16 +100,16 @@ class Story:
     @kept
     def draft(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """A draft."""
-        with act() as now:
+        with begin_write() as now:
             return actions.draft(self.as_(who), self.cycle, words, now)
 
     @kept
     def submitted(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """A submitted proposal."""
         proposal = self.draft(words, who)
-        with act() as now:
+        with begin_write() as now:
             actions.show_similar(self.as_(who), proposal, now)
-        with act() as now:
+        with begin_write() as now:
             actions.submit(self.as_(who), proposal, now)
         return proposal
 
@@ -118,7 +118,7 @@ class Story:
         """One with its seconds."""
         proposal = self.submitted(words, who)
         for n in range(by, by + self.cycle.pack.seconders):
-            with act() as now:
+            with begin_write() as now:
                 actions.second(self.as_(f"resident{n:02d}"), proposal, now)
         return proposal
 
@@ -127,7 +127,7 @@ class Story:
         """One the officer screened."""
         proposal = self.seconded(words, who)
         ground = None if passed else "manager_duty"
-        with act() as now:
+        with begin_write() as now:
             screening_actions.screen(self.as_("officer"), proposal, passed, ground, "形式要件齐备。", now)
         return proposal
 
@@ -151,7 +151,7 @@ class Story:
     def advanced(self, words: Text = TEXT, who: str = "resident01", days: int = 0) -> Proposal:
         """One the council advanced, on notice (D2); `days` later."""
         proposal = self.deliberating(words, who)
-        with act() as now:
+        with begin_write() as now:
             conditions.opine(self.as_("officer"), proposal, proposal.estimate, now)
         self.advance(proposal)
         self.pass_days(days)
@@ -161,7 +161,7 @@ class Story:
     def advance(self, proposal: Proposal) -> None:
         """The council's motion, and minutes that stand."""
         moderator = self.as_("moderator")
-        with act() as now:
+        with begin_write() as now:
             calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now)
         motion = SimpleNamespace(
             purpose="proposal.advance",
@@ -172,19 +172,19 @@ class Story:
             abstain=1,
             text="同意交付表决",
         )
-        with act() as now:
+        with begin_write() as now:
             council_actions.post_d2(SimpleNamespace(code="FT-LH-2026-S01"), [motion], moderator, now)
 
     @kept
     def selected(self, words: Text = TEXT, who: str = "resident01", over: bool = True) -> Proposal:
         """One the residents chose, on notice (D3); the counting of its vote is another package's story."""
         proposal = self.advanced(words, who, days=20)
-        with act() as now:
+        with begin_write() as now:
             conditions.meet(self.as_("officer"), proposal, now)
-            take(proposal, "ballot", by=CLOCK_ACTOR, at=now)
-            take(proposal, "select", by=CLOCK_ACTOR, at=now)
-        with act() as now:
-            sentence = say("决议公开")
+            transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
+            transition_proposal(proposal, "select", by=CLOCK_ACTOR, at=now)
+        with begin_write() as now:
+            sentence = build_message("决议公开")
             facts: dict[str, object] = {"proposals": [proposal.code]}
             post_notice(CLOCK_ACTOR, "D3", self.cycle.subject, [proposal.ref], sentence, now, facts=facts)
         while over and not self._released(proposal):

@@ -15,14 +15,14 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.open_data import producing
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def priced(council: Council, resolve_by: str = "council") -> tuple[Story, Proposal]:
     """A proposal that waits for the council."""
     story = Story(council.app, council.clock, council.founded).begin(Pack(resolve_by=resolve_by))
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
         conditions.meet(story.as_("officer"), proposal, now)
     return story, proposal

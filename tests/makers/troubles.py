@@ -20,7 +20,7 @@ from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 DUTIES = (
@@ -52,13 +52,13 @@ class Neighbourhood(Works):
     @kept
     def listed(self) -> Neighbourhood:
         """The district's duties, the community's services; worker3 is the first grid's own."""
-        with act() as now:
+        with begin_write() as now:
             lists.publish(self.as_("officer"), places.place("FT"), "duties", DUTIES, now)
-        with act() as now:
+        with begin_write() as now:
             lists.publish(self.as_("worker1"), places.place("FT-LH"), "services", SERVICES, now)
-        with act() as now:
+        with begin_write() as now:
             person = self.as_("resident40").id
-            people_actions.hold(
+            people_actions.add_role_holding(
                 self.as_("admin"), places.place(GRID).id, person, "worker", self.today(), None, now
             )
         return self
@@ -67,20 +67,20 @@ class Neighbourhood(Works):
         self, text: str = "路灯不亮", who: str = "resident05", grid: str = GRID, **more: Any
     ) -> Matter:
         """Somebody reports something in a grid; nobody signed in for an empty name."""
-        with act() as now:
+        with begin_write() as now:
             by = self.as_(who) if who else VISITOR
             spot = Spot(grid=grid)
             return actions.report(by, places.place("FT-LH"), text, now, spot=spot, **more)
 
     def answer(self, matter: Matter, who: str, text: str = "已经修好") -> Matter:
         """The office that holds it answers."""
-        with act() as now:
+        with begin_write() as now:
             handling_actions.answer(self.as_(who), matter, text, now)
         return self.read(matter)
 
     def says(self, matter: Matter, solved: bool, who: str = "resident05") -> Matter:
         """A reporter's word."""
-        with act() as now:
+        with begin_write() as now:
             if solved:
                 reply_actions.confirm(self.as_(who), matter, now)
             else:
@@ -98,9 +98,9 @@ class Neighbourhood(Works):
         """A draft made of a matter that is too dear, when `matter_code` names one; then `words` complete it."""
         if not self.matter_code:
             return super().draft(words, who)
-        with act() as now:
+        with begin_write() as now:
             made = proposing_actions.propose(self.as_(who), queries.matter(self.matter_code), now)
-        with act() as now:
+        with begin_write() as now:
             proposal_actions.edit(self.as_(who), made, words, now)
         return made
 
@@ -115,7 +115,7 @@ SELECT (SELECT MAX(id) FROM subject) + i, s.kind, CAST(:prefix AS TEXT) || ((SEL
 def many(like: Matter, most: int) -> None:
     """As many more of the same, dispatched: rows, without the acts that would have made them."""
     known = {"id": like.id, "most": most, "prefix": like.code.partition("-M")[0] + "-M"}
-    with act():
+    with begin_write():
         first = db.session.scalars(db.text("SELECT MAX(id) + 1 FROM subject")).one()
         db.session.execute(db.text(_SUBJECTS), known)
         for table, key, own in (("matter", "id", "s.id"), ("matter_turn", "matter_id", "s.id")):

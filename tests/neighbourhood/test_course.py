@@ -22,7 +22,7 @@ from micro_projects.neighbourhood.checks import solved_by_reporter
 from micro_projects.neighbourhood.service_requests import handling_actions, queries, reply_actions
 from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE, Stranger
 from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
 
@@ -51,11 +51,11 @@ def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Repo
     assert told(in_use, "contractor1", "由您办理")
     assert told(in_use, "worker1", "请您一起留意")
     for login in ("worker1", "contractor2", "officer"):
-        with refused("matter_not_yours"), act() as now:
+        with refused("matter_not_yours"), begin_write() as now:
             handling_actions.answer(in_use.as_(login), matter, "好了", now)
     matter = in_use.answer(matter, "contractor1")
     for login in ("contractor1", "worker1", "resident06"):
-        with refused("matter_not_reporter"), act() as now:
+        with refused("matter_not_reporter"), begin_write() as now:
             reply_actions.confirm(in_use.as_(login), matter, now)
     matter = in_use.solved(matter)
     assert matter.state == "solved"
@@ -115,7 +115,7 @@ def test_money_and_honesty_never_go_to_who_is_concerned(in_use: Reported) -> Non
     member = in_use.as_("affairs")
     named = in_use.report("honesty", f"{member.name}收了承接单位的礼", who="resident06")
     assert named.office == "officer"
-    with refused("matter_not_yours"), act() as now:
+    with refused("matter_not_yours"), begin_write() as now:
         handling_actions.answer(member, named, "没有这回事", now)
 
 
@@ -124,30 +124,30 @@ def test_danger_goes_to_the_worker_who_passes_it_on_once_it_is_safe(in_use: Repo
     assert (matter.kind, matter.office) == ("defect", "worker")
     assert matter.due_at is not None
     assert (matter.due_at - in_use.now).days <= 4  # one working day
-    with act() as now:
+    with begin_write() as now:
         handling_actions.pass_on(in_use.as_("worker1"), matter, "已经围起来，请承接单位修", now)
     matter = in_use.read(matter)
     assert matter.office == "contractor"
-    with act() as now:
+    with begin_write() as now:
         handling_actions.send_back(in_use.as_("contractor1"), matter, "是车撞的，不在质保内", now)
     matter = in_use.read(matter)
     assert (matter.office, matter.returned) == ("worker", True)
-    with act() as now:
+    with begin_write() as now:
         handling_actions.pass_on(in_use.as_("worker1"), matter, "看过监控，不是撞的", now)
-    with refused("matter_returned"), act() as now:
+    with refused("matter_returned"), begin_write() as now:
         handling_actions.send_back(in_use.as_("contractor1"), in_use.read(matter), "还是不修", now)
 
 
 def test_two_about_the_same_thing_go_on_as_one(in_use: Reported) -> None:
     first, second = in_use.report(), in_use.report(text="椅子坏了", who="resident06")
-    with act() as now:
+    with begin_write() as now:
         handling_actions.join(in_use.as_("contractor1"), second, first, now)
     assert in_use.read(second).state == "joined"
     assert told(in_use, "resident06", "别人也反映过")
-    with refused("matter_not_same"), act() as now:
+    with refused("matter_not_same"), begin_write() as now:
         handling_actions.join(in_use.as_("contractor1"), first, in_use.read(second), now)
     concern = in_use.report(topic="other", who="resident07")
-    with refused("matter_not_same"), act() as now:  # it would no longer keep the firm's retention
+    with refused("matter_not_same"), begin_write() as now:  # it would no longer keep the firm's retention
         handling_actions.join(in_use.as_("contractor1"), in_use.read(first), concern, now)
     first = in_use.not_solved(in_use.answer(in_use.read(first), "contractor1"), "resident06")
     assert (first.state, first.reopened) == ("dispatched", 1)
@@ -160,7 +160,7 @@ def test_a_firm_does_not_join_its_way_out_of_its_limit(in_use: Reported, other_i
     other = in_use.report("danger" if other_is == "a_danger" else "work", "扶手断了", who="resident06")
     if other_is == "answered":
         in_use.answer(other, "contractor1")
-    with refused("matter_joined_later"), act() as now:
+    with refused("matter_joined_later"), begin_write() as now:
         handling_actions.join(in_use.as_("contractor1"), in_use.read(old), in_use.read(other), now)
     in_use.pass_days(40)
     assert acts(old) == ["report", "overdue"]
@@ -170,9 +170,9 @@ def test_an_office_joins_the_newer_to_the_older(in_use: Reported) -> None:
     old = in_use.report("other")
     in_use.pass_days(2)
     new = in_use.report("other", who="resident06")
-    with refused("matter_joined_later"), act() as now:
+    with refused("matter_joined_later"), begin_write() as now:
         handling_actions.join(in_use.as_("worker1"), in_use.read(old), in_use.read(new), now)
-    with act() as now:
+    with begin_write() as now:
         handling_actions.join(in_use.as_("worker1"), in_use.read(new), in_use.read(old), now)
 
 
@@ -183,14 +183,14 @@ def test_a_complaint_is_not_joined_to_what_lies_with_whom_it_names(in_use: Repor
         in_use.answer(held, "affairs")
     named = in_use.report("honesty", f"{in_use.as_('affairs').name}收了礼", who="resident06")
     assert queries.others_open(named) == []
-    with refused("matter_not_same"), act() as now:
+    with refused("matter_not_same"), begin_write() as now:
         handling_actions.join(in_use.as_("officer"), in_use.read(named), in_use.read(held), now)
 
 
 def test_who_is_named_in_a_joined_complaint_does_not_answer_it_later(in_use: Reported) -> None:
     first = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
     named = in_use.report("honesty", f"{in_use.as_('officer').name}收了礼", who="resident06")
-    with act() as now:
+    with begin_write() as now:
         handling_actions.join(in_use.as_("affairs"), named, first, now)
     in_use.pass_days(40)
     with refused("matter_not_yours"):
@@ -202,7 +202,7 @@ def test_complaints_are_not_joined_that_together_name_all_who_could_answer(in_us
     member, one, other = (in_use.as_(login).name for login in ("affairs", "officer", "officer2"))
     first = in_use.report("honesty", f"{member}和{one}收了礼")
     second = in_use.report("honesty", f"{member}和{other}收了礼", who="resident06")
-    with refused("matter_nobody_left"), act() as now:
+    with refused("matter_nobody_left"), begin_write() as now:
         handling_actions.join(in_use.as_("officer"), second, first, now)
 
 
@@ -227,7 +227,7 @@ def test_what_the_firm_says_it_mended_is_not_given_to_another(in_use: Reported) 
     assert other is not None
 
     def order() -> None:
-        with act() as now:
+        with begin_write() as now:
             words = (matter.id, other, Money.yuan(50), "换一家来修")
             retention_actions.order_mending(in_use.as_("officer"), in_use.project, *words, now)
 
@@ -246,13 +246,13 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_is_passed_to_it(in_use:
     assert other is not None
 
     def order() -> None:
-        with act() as now:
+        with begin_write() as now:
             words = (matter.id, other, Money.yuan(50), "换一家来修")
             retention_actions.order_mending(in_use.as_("officer"), in_use.project, *words, now)
 
     with refused("no_such_defect"):  # the firm never heard of it
         order()
-    with act() as now:
+    with begin_write() as now:
         holder = in_use.as_(in_use.read(matter).office)
         handling_actions.pass_on(holder, in_use.read(matter), "已经围起来，请承接单位修", now)
     with refused("contractor_has_time"):
@@ -270,13 +270,13 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_reports_it_itself(
     in_use.pass_days(20)
     own = in_use.report("danger", "扶手断了", who="contractor1")
     if first:
-        with act() as now:
+        with begin_write() as now:
             handling_actions.join(in_use.as_("worker1"), in_use.read(own), in_use.read(first), now)
     other = projects.contractor_of(in_use.as_("contractor2").id)
     assert other is not None
 
     def order() -> None:
-        with act() as now:
+        with begin_write() as now:
             words = ((first or own).id, other, Money.yuan(50), "换一家来修")
             retention_actions.order_mending(in_use.as_("officer"), in_use.project, *words, now)
 
@@ -299,9 +299,9 @@ def test_without_an_account_a_code_is_the_reporter(in_use: Reported) -> None:
     assert len(people.secret(person, FOLLOW_CODE) or "") == 12
     assert people.person_with("phone", "13800138000") is None  # nobody is found by what a stranger typed
     assert queries.turns(matter.id)[0].shown_at is None
-    with refused("not_allowed"), act() as now:
+    with refused("not_allowed"), begin_write() as now:
         handling_actions.show(in_use.as_("resident01"), matter, now)
-    with act() as now:
+    with begin_write() as now:
         handling_actions.show(in_use.as_("worker1"), matter, now)
     assert queries.turns(matter.id)[0].shown_at is not None
 
@@ -312,24 +312,24 @@ def test_who_answered_does_not_confirm_for_the_reporter(in_use: Reported) -> Non
     matter = in_use.answer(matter, "worker1")
     by = people.actor(matter.reporter_id, in_use.now)
     assert by is not None
-    with refused("matter_own_answer"), act() as now:
+    with refused("matter_own_answer"), begin_write() as now:
         reply_actions.confirm(by, matter, now, helper=in_use.as_("worker1"))
-    with act() as now:
+    with begin_write() as now:
         reply_actions.confirm(by, in_use.read(matter), now, helper=in_use.as_("worker2"))
     assert in_use.read(matter).state == "solved"
 
 
 def test_another_community_s_worker_has_no_say(in_use: Reported) -> None:
     matter = in_use.report("other", "灯不亮")
-    with refused("not_allowed"), act() as now:
+    with refused("not_allowed"), begin_write() as now:
         handling_actions.answer(in_use.as_("worker9"), matter, "好了", now)
-    with refused("not_allowed"), act() as now:
+    with refused("not_allowed"), begin_write() as now:
         handling_actions.show(in_use.as_("worker9"), matter, now)
 
 
 def test_a_project_judged_not_solved_opens_one_matter(in_use: Reported) -> None:
     for _again in range(2):
-        with act() as now:
+        with begin_write() as now:
             calls.emit("project_unsolved", "project", in_use.project, CLOCK_ACTOR, now)
     matters = db.session.scalars(db.select(Matter)).all()
     assert [(m.kind, m.office, m.reporter_id) for m in matters] == [
@@ -367,7 +367,7 @@ def test_the_oldest_of_many_can_be_joined_too(in_use: Reported) -> None:
         in_use.report("other", f"第{n}处松了", who=f"resident{5 + n % 20:02d}") for n in range(52)
     ]
     assert old.code in dict(queries.others_open(in_use.read(new)))
-    with act() as now:
+    with begin_write() as now:
         handling_actions.join(in_use.as_("worker1"), in_use.read(new), in_use.read(old), now)
 
 

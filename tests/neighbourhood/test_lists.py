@@ -7,7 +7,7 @@ import pytest
 from makers.visits import Visits
 from micro_projects.neighbourhood.lists import actions
 from micro_projects.neighbourhood.lists.table import Entry
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 CANTEEN = Entry("长者食堂", whom="老人", how="刷卡", spot="一楼", unit="社区")
 LESSONS = CANTEEN._replace(name="四点半课堂")
@@ -18,7 +18,7 @@ LESSONS = CANTEEN._replace(name="四点半课堂")
 def test_a_service_taken_off_the_list_says_so_until_it_is_back(inside, clock, founded):
     visits, at = Visits(inside, clock), "/lists/FT-LH-S1"
     for entries, gone in (([CANTEEN, LESSONS], False), ([LESSONS], True), ([LESSONS, CANTEEN], False)):
-        with act() as now:
+        with begin_write() as now:
             actions.publish(founded.actor("worker1", now), founded.place(), "services", entries, now)
         page = visits.sees("resident05", at)
         assert ("已经不在清单上" in page, "提交评价" in page, "起用" in page) == (gone, not gone, not gone)

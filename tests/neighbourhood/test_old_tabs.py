@@ -9,7 +9,7 @@ from makers.visits import Visits
 from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.service_requests import reply_actions
 from micro_projects.neighbourhood.service_requests.actions import Stranger
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def test_solved_is_said_of_the_answer_that_was_read(in_use: Reported) -> None:
@@ -48,7 +48,7 @@ def test_words_that_came_since_are_not_shown_unread(in_use: Reported) -> None:
     matter, visits = in_use.report(who="", stranger=Stranger()), Visits(in_use.app, in_use.clock)
     old = visits.opens("worker1", f"/matters/{matter.code}")
     matter = in_use.answer(matter, "contractor1")
-    with act() as now:
+    with begin_write() as now:
         reply_actions.deny(Actor(matter.reporter_id, ""), matter, "三楼的王某弄坏的", now)
     told = visits.presses("worker1", old, "/show", 409)
     assert "三楼的王某" not in visits.sees("", f"/matters/{matter.code}")

@@ -31,14 +31,14 @@ from micro_projects.proposals.proposal.models import Second
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import overdue_actions
 from micro_projects.voting import checks as voting_checks
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
     """The act is refused with this code, and nothing is left of it."""
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -72,12 +72,12 @@ def test_who_may_draft(story: Story) -> None:
 def test_nobody_edits_anothers_draft(story: Story) -> None:
     draft = story.draft()
     refused("not_author", lambda now: actions.edit(story.as_("resident02"), draft, OTHER, now))
-    with act() as now:
+    with begin_write() as now:
         actions.show_similar(story.as_("resident01"), draft, now)
-    with act() as now:
+    with begin_write() as now:
         actions.edit(story.as_("resident01"), draft, TEXT, now)
     assert draft.similar_shown_at is not None
-    with act() as now:
+    with begin_write() as now:
         actions.edit(story.as_("resident01"), draft, OTHER, now)
     assert draft.similar_shown_at is None
     assert draft.title == OTHER.title
@@ -93,7 +93,7 @@ def test_nobody_edits_anothers_draft(story: Story) -> None:
 )
 def test_what_may_not_be_submitted(story: Story, change: dict[str, object], code: str) -> None:
     draft = story.draft(replace(TEXT, **change))  # type: ignore[arg-type]
-    with act() as now:
+    with begin_write() as now:
         actions.show_similar(story.as_("resident01"), draft, now)
     refused(code, lambda now: actions.submit(story.as_("resident01"), draft, now))
     assert draft.code.startswith("draft-")
@@ -105,7 +105,7 @@ def test_similar_ones_must_be_looked_at(story: Story) -> None:
 
 
 def test_an_organisations_service_needs_its_survey(story: Story) -> None:
-    with act() as now:
+    with begin_write() as now:
         draft = actions.draft(
             story.as_("resident01"),
             story.cycle,
@@ -118,7 +118,7 @@ def test_an_organisations_service_needs_its_survey(story: Story) -> None:
     refused("survey_needed", lambda now: actions.submit(story.as_("resident01"), draft, now))
     draft.survey_answers = 50
     db.session.commit()
-    with act() as now:
+    with begin_write() as now:
         actions.submit(story.as_("resident01"), draft, now)
 
 
@@ -126,7 +126,7 @@ def test_the_window_is_closed(story: Story) -> None:
     draft = story.draft()
     ends = cycles.phases(story.cycle_id)["proposing"].ends_at
     assert ends is not None
-    with act() as now:
+    with begin_write() as now:
         actions.show_similar(story.as_("resident01"), draft, now)
     story.clock.move_to(ends)
     refused("not_proposing", lambda now: actions.submit(story.as_("resident01"), draft, now))
@@ -143,7 +143,7 @@ def test_the_packs_notice_must_be_over(story: Story) -> None:
         "voting": (now + timedelta(days=40), None),
         "executing": (now + timedelta(days=60), None),
     }
-    with act() as at:
+    with begin_write() as at:
         cycle = cycle_actions.plan(story.as_("moderator"), story.founded.place(), year, Pack(), dates, at)
         cycle_actions.decided(cycle.id, True, story.as_("moderator"), at)
         cycle_actions.open_cycle(story.as_("officer"), cycle, at)
@@ -157,12 +157,12 @@ def test_three_a_person_and_withdrawn_ones_do_not_count(story: Story) -> None:
     story.submitted(OTHER)
     story.submitted(replace(TEXT, title="第三件"))
     fourth = story.draft(replace(TEXT, title="第四件"))
-    with act() as now:
+    with begin_write() as now:
         actions.show_similar(story.as_("resident01"), fourth, now)
     refused("limit_reached", lambda now: actions.submit(story.as_("resident01"), fourth, now))
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(story.as_("resident01"), first, now)
-    with act() as now:
+    with begin_write() as now:
         actions.submit(story.as_("resident01"), fourth, now)
     assert fourth.code == "FT-LH-2026-004"
 
@@ -190,12 +190,12 @@ def test_who_may_second(story: Story) -> None:
     refused(
         "not_listed", lambda now: actions.second(story.as_("worker1"), proposal, now, entry=other_entry())
     )
-    with act() as now:
+    with begin_write() as now:
         actions.second(story.as_("resident02"), proposal, now)
     refused("already_seconded", lambda now: actions.second(story.as_("resident02"), proposal, now))
     someone = queries.entry_of(story.as_("resident03").id, proposal.place_id)
     refused("not_listed", lambda now: actions.second(story.as_("resident02"), proposal, now, entry=someone))
-    with act() as now:
+    with begin_write() as now:
         actions.second(story.as_("worker1"), proposal, now, entry=someone)
     last = journal.history(proposal.ref)[-1]
     assert last.on_behalf_of == story.as_("resident03").id
@@ -245,7 +245,7 @@ def test_who_may_screen(story: Story) -> None:
         "ground_needed",
         lambda now: screening_actions.prepare_screening(story.as_("worker1"), proposal, "ugly", "x", now),
     )
-    with act() as now:
+    with begin_write() as now:
         screening_actions.prepare_screening(story.as_("worker1"), proposal, None, "齐备", now)
         screening_actions.screen(officer, proposal, True, None, "齐备", now)
     refused("wrong_state", lambda now: screening_actions.screen(officer, proposal, True, None, "x", now))
@@ -259,7 +259,7 @@ def test_late_screening_is_disclosed_and_the_district_may(story: Story) -> None:
     )
     story.pass_days(15)
     assert entries("proposal.overdue") == [proposal.code]
-    with act() as now:
+    with begin_write() as now:
         screening_actions.screen(story.as_("district"), proposal, True, None, "齐备", now)
     assert proposal.state == "screened_in"
     story.pass_days(10)
@@ -281,7 +281,7 @@ def test_one_appeal_leads_back_by_a_supplement(story: Story) -> None:
     story.pass_days(9)
     d1 = queries.first_notice(story.cycle_id, "D1")
     assert d1 is not None
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "请再议", now)
     refused("appeal_used", lambda now: screening_actions.appeal(story.as_("resident01"), proposal, "请", now))
     place = proposal.place_id
@@ -289,7 +289,7 @@ def test_one_appeal_leads_back_by_a_supplement(story: Story) -> None:
     assert [one.subject for one in due] == [proposal.ref]
     story.pass_days(10)
     assert any(calls.emit("cycle_unfinished", "cycle", story.cycle_id))
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now)
     assert queries.by_id(proposal.id).state == "screened_in"
     newest = notices.newest(proposal.id, "D1")
@@ -319,9 +319,9 @@ def test_an_appeal_has_an_end_and_so_has_the_cycle(story: Story) -> None:
 
 def test_an_appeal_that_is_lost(story: Story) -> None:
     proposal = story.screened(False)
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "请再议", now)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now)
     assert queries.by_id(proposal.id).state == "screened_out"
     refused(
@@ -338,7 +338,7 @@ def test_an_appeal_that_is_lost(story: Story) -> None:
 def test_withdrawing_is_public_once_submitted(story: Story) -> None:
     proposal = story.seconded()
     refused("not_author", lambda now: actions.withdraw(story.as_("resident02"), proposal, now))
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(story.as_("worker1"), proposal, now)
     assert proposal.state == "withdrawn"
     assert entries("proposal.withdrawn") == [proposal.code]
@@ -354,11 +354,11 @@ def test_steps_of_one_instant_are_told_as_they_were_taken(story: Story) -> None:
 
 def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     cycle = _open_next(story)
     refused("not_author", lambda now: actions.carry(story.as_("resident02"), proposal, cycle, now))
-    with act() as now:
+    with begin_write() as now:
         made = actions.carry(story.as_("resident01"), proposal, cycle, now)
     assert (made.code, made.state, made.seconds) == ("FT-LH-2027-001", "seconded", 5)
     assert made.carried_from_id == proposal.id
@@ -368,11 +368,11 @@ def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
 
 def test_what_was_carried_on_is_no_longer_before_the_old_council(story: Story) -> None:
     proposal, chair = story.deliberating(), story.as_("moderator")
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
         calls("motion_decided", "proposal.advance", proposal.id, "defer", chair, now)
     cycle = _open_next(story)
-    with act() as now:
+    with begin_write() as now:
         assert calls("agenda_due", "proposal.advance", proposal.place_id, now)
         actions.carry(story.as_("resident01"), proposal, cycle, now)
         assert not calls("agenda_due", "proposal.advance", proposal.place_id, now)
@@ -396,7 +396,7 @@ def _open_next(story: Story):  # type: ignore[no-untyped-def]
         "voting": (now + timedelta(days=60), None),
         "executing": (now + timedelta(days=90), None),
     }
-    with act() as at:
+    with begin_write() as at:
         cycle = cycle_actions.plan(story.as_("moderator"), story.founded.place(), 2027, Pack(), dates, at)
         cycle_actions.decided(cycle.id, True, story.as_("moderator"), at)
         cycle_actions.open_cycle(story.as_("officer"), cycle, at)
@@ -415,6 +415,6 @@ def test_an_empty_year_ends_with_its_notice(story: Story) -> None:
 def test_doctor_takes_no_title_for_a_ballot(story: Story) -> None:
     story.seconded(replace(TEXT, title="choices"))
     assert not list(voting_checks.said())
-    with act() as now:
-        journal_actions.write(CLOCK_ACTOR, "test.tells", None, now, choices=["FT-LH-2026-001"])
+    with begin_write() as now:
+        journal_actions.write_audit_entry(CLOCK_ACTOR, "test.tells", None, now, choices=["FT-LH-2026-001"])
     assert len(list(voting_checks.said())) == 1

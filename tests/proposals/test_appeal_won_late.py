@@ -14,7 +14,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -23,14 +23,14 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 def appealed(story: Story) -> Proposal:
     late = story.screened(False, replace(TEXT, title="夜间照明"), "resident20")
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(story.as_("resident20"), late, "物业合同里没有这一项。", now)
     return late
 
 
 def readmit(story: Story, late: Proposal) -> Proposal:
     """Until its supplement is over."""
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.readmit", late.id, "carry", story.as_("moderator"), now)
     story.pass_days(14)
     return queries.by_id(late.id)
@@ -50,7 +50,7 @@ def test_it_is_deferred_its_author_hears_why_and_carries_it_on(story: Story, cli
     assert ("已经计票，所以顺延" in told, "开始商议，请留意" in told) == (True, False)
     following = opened(story.founded, story.now, year=2027).id
     story.pass_days(14)
-    with act() as now:
+    with begin_write() as now:
         carried = actions.carry(story.as_("resident20"), late, cycles.by_id(following), now)
     assert (carried.state, carried.seconds) == ("seconded", late.seconds)
 

@@ -24,7 +24,7 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import appeal_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import moment
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -39,7 +39,7 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     proposal = story.screened(passed=False)
     author = story.as_("resident01")
     assert [i.what for i in desk_queries.desk(author, story.now)] == [desk_queries.APPEAL]
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(author, proposal, "物业合同里没有这一项。", now)
     assert desk_queries.desk(author, story.now) == []  # there is one appeal only
     assert "提案人已经申诉" in client.get(f"/proposals/{proposal.code}").text
@@ -54,7 +54,7 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
         proposal.author_id
     }  # told when the session is called
     assert "等待居民议事会决定，期限" in client.get(f"/proposals/{proposal.code}").text
-    with pytest.raises(Refused) as early, act() as now:
+    with pytest.raises(Refused) as early, begin_write() as now:
         appeal_actions.note_overdue(CLOCK_ACTOR, proposal, until, now)
     assert early.value.refusal.code == "not_yet_overdue"
     while story.now < until:
@@ -67,7 +67,7 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     assert "议事会逾期没有决定" in client.get(f"/proposals/{proposal.code}").text
     # late is not lost: the council decides it all the same, and the cycle waits for it
     assert queries.appeal_open(story.cycle_id)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now)
     assert queries.by_id(proposal.id).state == "screened_in"
     assert queries.appeal_until(proposal) is None
@@ -75,9 +75,9 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
 
 def test_a_decided_appeal_has_no_clock(story: Story) -> None:
     proposal = story.screened(passed=False)
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now)
     story.pass_days(40)
     assert overdue() == []
@@ -86,11 +86,11 @@ def test_a_decided_appeal_has_no_clock(story: Story) -> None:
 
 def test_only_the_clock_notes_it(story: Story) -> None:
     proposal = story.screened(passed=False)
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
     for who in ("moderator", "officer", "district", "admin"):
         for do in (appeal_actions.remind, appeal_actions.note_overdue):
-            with pytest.raises(Refused) as caught, act() as now:
+            with pytest.raises(Refused) as caught, begin_write() as now:
                 do(story.as_(who), proposal, now, now)
             assert caught.value.refusal.code == "not_allowed"
 
@@ -102,7 +102,7 @@ def test_who_is_called_late_after_an_outage_has_it_named(story: Story, down: tim
     until = places.due_after(story.now, story.cycle.pack.screening_days)
     for at in (until - down / 2, until + down / 2):
         story.clock.move_to(at)
-        with act() as now:
+        with begin_write() as now:
             uptime_actions.beat(CLOCK_ACTOR, True, now)
     tick(story.app)
     [entry] = [one for one in log.entries_of(proposal.ref) if one.kind == "proposal.overdue"]

@@ -27,7 +27,7 @@ from micro_projects.proposals.proposal import notifications, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions import actions, rules
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -36,7 +36,7 @@ pytestmark = pytest.mark.founded
 
 def correct(story: Story, proposal: Proposal, login: str = "resident01", **changes: object) -> str:
     try:
-        with act() as now:
+        with begin_write() as now:
             actions.correct(story.as_(login), proposal, replace(TEXT, **changes), now)
     except Refused as refused:
         return refused.refusal.code
@@ -67,7 +67,7 @@ def test_small_corrections_do_not_add_up_to_another_text(story: Story) -> None:
     made = story.submitted()
     assert correct(story, made, problem="灯坏了") == TEXT.title
     story.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         proposal_actions.second(story.as_("resident10"), made, now)
     story.pass_days(1)
     assert correct(story, made, problem="灯坏了" + "一" * rules.MOST) == TEXT.title
@@ -181,7 +181,7 @@ def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
     story: Story, client: Client
 ) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     address = f"/proposals/{proposal.code}"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
@@ -193,7 +193,7 @@ def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
 
 def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
         entry = queries.entry_of(proposal.author_id, proposal.place_id)
         remove_from_roll(story.as_("worker1"), places.place("FT-LH"), entry, "迁出", now)

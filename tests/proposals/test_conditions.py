@@ -32,8 +32,8 @@ from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.conditions.rules import CONDITIONS
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -46,7 +46,7 @@ def sign_in(client: Client, login: str) -> None:
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -57,13 +57,13 @@ def disclosed(kind: str) -> int:
 
 
 def states(proposal: Proposal) -> dict[str, str]:
-    return {line.kind: line.state for line in condition_queries.of([proposal])[proposal.id]}
+    return {line.kind: line.state for line in condition_queries.load_conditions([proposal])[proposal.id]}
 
 
 def test_a_written_word_is_whole(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")
-    with act() as now:
+    with begin_write() as now:
         consent = conditions.consent(worker, proposal, now)
         maintainer = conditions.maintainer(worker, proposal, now)
     record = condition_actions.record_promise
@@ -88,7 +88,7 @@ def test_a_written_word_is_whole(story: Story) -> None:
     for who in ("resident01", "moderator", "district"):
         by = story.as_(who)
         refused("not_allowed", lambda now, by=by: record(by, proposal, consent, now))
-    with act() as now:
+    with begin_write() as now:
         record(worker, proposal, replace(nobody, conditions="只上课，不动场地。"), now)
         record(worker, proposal, maintainer, now)
     assert states(proposal) == {
@@ -104,7 +104,7 @@ def test_a_written_word_is_whole(story: Story) -> None:
 def test_signatures_are_not_public(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")
-    with act() as now:
+    with begin_write() as now:
         given = conditions.consent(worker, proposal, now)
         condition_actions.record_promise(worker, proposal, given, now)
     bodies = [body.decode() for body in db.session.scalars(sa.select(ContentPart.body)) if body]
@@ -118,7 +118,7 @@ def test_signatures_are_not_public(story: Story) -> None:
 def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(officer, proposal, now)
     assert condition_queries.unmet(proposal) == []
     row = condition_queries.promise(proposal.id, "consent")
@@ -126,18 +126,18 @@ def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: St
     back = condition_actions.withdraw_promise
     refused("not_allowed", lambda now: back(story.as_("resident01"), proposal, row, "改主意", now))
     refused("reason_needed", lambda now: back(officer, proposal, row, " ", now))
-    with act() as now:
+    with begin_write() as now:
         back(officer, proposal, row, "业主大会撤回同意。", now)
     assert states(proposal)["consent"] == "withdrawn"
     refused("withdrawn_already", lambda now: back(officer, proposal, row, "再一次", now))
-    with pytest.raises(DatabaseError, match="proposal_conditions_met"), act() as now:
-        take(proposal, "ballot", by=CLOCK_ACTOR, at=now)
+    with pytest.raises(DatabaseError, match="proposal_conditions_met"), begin_write() as now:
+        transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
     proposal = proposals.by_id(proposal.id)
-    with act() as now:
+    with begin_write() as now:
         given = conditions.consent(officer, proposal, now)
         condition_actions.record_promise(officer, proposal, given, now)
-    with act() as now:
-        take(proposal, "ballot", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
     row = condition_queries.promise(proposal.id, "maintainer")
     assert row is not None
     refused("conditions_fixed", lambda now: back(officer, proposal, row, "太晚", now))
@@ -155,7 +155,7 @@ def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: St
 def test_no_ballot_without_each_of_the_four(story: Story, lacking: str) -> None:
     proposal = story.advanced(days=20)
     kinds = [kind for kind in CONDITIONS if kind != lacking]
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, kinds)
     assert condition_queries.unmet(proposal) == [lacking]
     with pytest.raises(DatabaseError, match="proposal_conditions_met"):
@@ -166,13 +166,13 @@ def test_no_ballot_without_each_of_the_four(story: Story, lacking: str) -> None:
 def test_a_new_text_asks_for_all_anew(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(officer, proposal, now)
     assert set(states(proposal).values()) == {"met"}
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     assert set(states(proposal).values()) == {"outdated"}
-    with act() as now:
+    with begin_write() as now:
         risk_actions.confirm_risk(officer, proposal, now)
     assert states(proposal)["risk"] == "met"
 
@@ -181,7 +181,7 @@ def test_an_unlawful_proposal_does_not_pass(story: Story) -> None:
     from micro_projects.deliberation.discussion.opinions.actions import Given, give_opinion
 
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
         give_opinion(story.as_("officer"), proposal, Given("legality", False, "占用消防通道。"), now)
     assert states(proposal)["legality"] == "against"
@@ -189,7 +189,7 @@ def test_an_unlawful_proposal_does_not_pass(story: Story) -> None:
 
 def test_the_database_keeps_what_was_written(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
     for statement, guard in (
         ("UPDATE written_promise SET who = '别人'", "written_promise_fixed"),
@@ -227,7 +227,7 @@ def test_the_desk_and_d2_say_what_is_lacking(story: Story) -> None:
         assert items[0].blocked == tuple(CONDITIONS.values())
     [own] = desk_queries.desk(story.as_("resident01"), story.now)
     assert (own.what, own.deadline) == (desk_queries.CONSENT, by)
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
     assert desk_queries.desk(story.as_("officer"), story.now) == []
     assert desk_queries.desk(story.as_("resident01"), story.now) == []
@@ -307,7 +307,7 @@ def test_a_consent_is_not_recorded_for_another_text_than_its_form_showed(
     here = f"/proposals/{proposal.code}/conditions/consent"
     sign_in(client, "worker1")
     opened = Page(here, 200, client.get(here).text).form("/consent").values
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, location="五号楼前"), now)
     filled = {"party": "committee", "who": "业委会", "site": "三号楼前", "signed_by": "王某某"}
     document = {"document": (BytesIO(picture(here, 1)), "a.jpg"), "signed_on": "2026-01-05"}

@@ -34,13 +34,13 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import notifications, page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -50,7 +50,7 @@ NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -62,7 +62,7 @@ def newest(proposal: Proposal, kind: str) -> Notice:
 
 
 def upheld(story: Story, proposal: Proposal, kind: str, outcome: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         by = story.as_("officer2")
         calls("objection_upheld", "proposal", proposal.id, newest(proposal, kind), outcome, by, now)
 
@@ -88,7 +88,7 @@ def test_d1_substance_owes_a_new_version_then_a_supplement(story: Story, client:
     until = last_minute(desk[0].deadline)
     first = f'<p class="lede">异议成立，等提案人最迟{until}修改文本；改好以后补充公示，在那之前不往下走。</p>'
     assert first in client.get(f"/proposals/{proposal.code}").text
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, BETTER, now)
     assert newest(proposal, "D1").code == "FT-LH-2026-D1.2"
     assert queries.hash_in_notice(proposal.id, "D1") == BETTER.hash()
@@ -126,13 +126,13 @@ def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
         "rerun_pending",
         lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now),
     )
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, BETTER, now)
     refused(
         "no_opinion",
         lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now),
     )
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(9_000), now)
     story.advance(proposal)
     assert newest(proposal, "D2").code == "FT-LH-2026-D2.2"
@@ -195,7 +195,7 @@ def test_who_approves_and_on_what(story: Story) -> None:
         (replace(NO, reason=" "), "reason_needed"),
     ):
         refused(code, lambda now, r=ruling: decision_actions.decide(officer, proposal, r, now))
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(officer, proposal, YES, now)
     assert proposal.state == "approved"
     assert codes("proposal.approved") == [proposal.code]
@@ -227,7 +227,7 @@ def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> 
     assert codes("proposal.overdue") == [proposal.code]
     late = page_queries.overdue_approvals("QH/", story.now)
     assert [p.id for p, _ in late] == [proposal.id]
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
     assert proposal.state == "approved"
     assert page_queries.overdue_approvals("QH/", story.now) == []
@@ -249,7 +249,7 @@ def told(msgid: str) -> list[int]:
 
 def test_the_district_is_asked_once(story: Story) -> None:
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     assert proposal.state == "refused"
     due = calls("agenda_due", "proposal.ask_district", proposal.place_id, story.now)
@@ -258,7 +258,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
         "wrong_state",
         lambda now: decision_actions.decide_finally(story.as_("district"), proposal, YES, now),
     )
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
     assert proposal.state == "reconsidering"
     assert told(notifications.DISTRICT_ASKED) == [proposal.author_id]
@@ -266,7 +266,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
         "not_allowed",
         lambda now: decision_actions.decide_finally(story.as_("officer"), proposal, YES, now),
     )
-    with act() as now:
+    with begin_write() as now:
         final = replace(NO, meeting_number="区议〔2026〕9号")
         decision_actions.decide_finally(story.as_("district"), proposal, final, now)
     assert proposal.state == "refused_finally"
@@ -277,7 +277,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
 
 def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story) -> None:
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
         calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
         decision_actions.decide_finally(story.as_("district"), proposal, YES, now)
@@ -288,7 +288,7 @@ def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story
 def test_nor_is_what_it_refuses_in_its_place(story: Story) -> None:
     proposal, visits = story.selected(), Visits(story.app, story.clock)
     story.pass_days(18)
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, NO, now)
     for login in ("resident01", "moderator"):
         assert "区里不予审定" in visits.sees(login, "/letters")
@@ -297,9 +297,9 @@ def test_nor_is_what_it_refuses_in_its_place(story: Story) -> None:
 
 def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
     assert told(notifications.DISTRICT_NOT_ASKED) == [proposal.author_id]
     assert "议事会表决过，不提请区里复议" in story.app.test_client().get(f"/proposals/{proposal.code}").text
@@ -311,7 +311,7 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
 @pytest.mark.each_database
 def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story) -> None:
     proposal = story.seconded()
-    with act() as now:
+    with begin_write() as now:
         district = places.place("FT")
         give_role(story.as_("admin"), district, proposal.author_id, "officer", now.date(), None, now)
 
@@ -322,7 +322,7 @@ def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story
     assert asked(desk_queries.desk, desk_queries.SCREEN) == [False, True]
     page = f"/proposals/{proposal.code}/screening"
     assert "应当回避" in Visits(story.app, story.clock).sees("resident01", page, 403)
-    with act() as now:
+    with begin_write() as now:
         screening_actions.screen(story.as_("officer"), proposal, True, None, "符合", now)
     story.pass_until(proposal, "deliberating")
     assert asked(discussion_desk.desk, discussion_desk.GIVE) == [False, True]
@@ -331,17 +331,25 @@ def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story
 def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> None:
     part = story.screened(True, OTHER, "resident02")
     proposal = story.advanced()
-    with act() as now:
+    with begin_write() as now:
         part.merged_into_id = proposal.id
-        take(part, "merge", by=story.as_("resident02"), at=now, into=proposal.code)
+        transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=proposal.code)
         give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
     story.pass_days(20)
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
-        take(proposal, "ballot", by=CLOCK_ACTOR, at=now)
-        take(proposal, "select", by=CLOCK_ACTOR, at=now)
+        transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
+        transition_proposal(proposal, "select", by=CLOCK_ACTOR, at=now)
         facts: dict[str, object] = {"proposals": [proposal.code]}
-        post_notice(CLOCK_ACTOR, "D3", story.cycle.subject, [proposal.ref], say("决议公开"), now, facts=facts)
+        post_notice(
+            CLOCK_ACTOR,
+            "D3",
+            story.cycle.subject,
+            [proposal.ref],
+            build_message("决议公开"),
+            now,
+            facts=facts,
+        )
     story.pass_days(20)
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
     desks = (desk_queries.desk(story.as_(who), story.now) for who in ("resident02", "officer"))
@@ -349,7 +357,7 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/decision"
     assert "应当回避" in visits.sees("resident02", page, 403)
     assert "公布决定" in visits.sees("officer", page)
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, YES, now)
 
 
@@ -357,10 +365,10 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
 def test_an_author_stays_one_through_two_mergers(story: Story) -> None:
     first, second, third = (story.screened(True, OTHER, f"resident0{n}") for n in (2, 3, 4))
     story.advanced()
-    with act() as now:
+    with begin_write() as now:
         for part, whole in ((first, second), (second, third)):
             part.merged_into_id = whole.id
-            take(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
+            transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
     assert page_queries.authors_of([first.id, third.id]) == {
         first.id: {first.author_id},
         third.id: {first.author_id, second.author_id, third.author_id},

@@ -21,7 +21,7 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.founded import PASSWORD
 
@@ -56,7 +56,7 @@ def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
     story.clock.move_to(until - timedelta(seconds=1))
     assert not line("officer")["late"]
     assert line("district") is None
-    with pytest.raises(Refused) as early, act() as now:
+    with pytest.raises(Refused) as early, begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
     assert early.value.refusal.code == "not_yet_overdue"
     sign_in(client, "officer")
@@ -67,13 +67,13 @@ def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
     assert line("officer")["late"]
     assert line("district")["deadline"] == until
     assert "已经逾期" in client.get(page).text
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
 
 
 def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     (line,) = desk_lines(story.as_("moderator"), story.now, "请通知开会")
     until = last_minute(line["deadline"] + AHEAD)
@@ -95,16 +95,16 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
 
 def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
     assert desk_lines(story.as_("moderator"), story.now, "请通知开会") == []
 
 
 def test_a_supplement_to_an_agenda_tells_that_time_too(story, client):
     proposal, chair = story.selected(), story.as_("moderator")
-    with act() as now:
+    with begin_write() as now:
         session = convening.convene(
             chair, story.founded.place(), now + timedelta(days=9), "二楼", now, topics=["楼道"]
         )
@@ -116,14 +116,14 @@ def test_a_supplement_to_an_agenda_tells_that_time_too(story, client):
 
 def test_a_session_called_for_after_that_time_is_to_be_moved(story):
     proposal, chair = story.selected(), story.as_("moderator")
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     until = decision_actions.ask_until(proposal)
-    with act() as now:
+    with begin_write() as now:
         session = convening.convene(chair, story.founded.place(), until + timedelta(hours=19), "二楼", now)
     assert [one["deadline"] for one in desk_lines(chair, story.now, "请改期")] == [until - AHEAD]
     assert desk_lines(chair, until - AHEAD, "请改期") == [], "too late to move it in time"
-    with act() as now:
+    with begin_write() as now:
         moving.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)
     assert desk_lines(chair, story.now, "请改期") == []
 
@@ -131,7 +131,7 @@ def test_a_session_called_for_after_that_time_is_to_be_moved(story):
 @pytest.mark.parametrize("lapsed", [False, True])
 def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, client, lapsed):
     proposal, author = story.deliberating(), story.as_("resident01")
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
         if lapsed:
             actions.lapse(CLOCK_ACTOR, proposal, now)
@@ -144,7 +144,7 @@ def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, c
     assert told(notifications.TO_CARRY) == [author.id]
     sign_in(client, "resident01")
     assert "可以连同附议带到2027年度" in client.get("/letters").text
-    with act() as now:
+    with begin_write() as now:
         actions.carry(author, proposal, cycles.by_id(following), now)
     story.pass_days(30)
     assert told(notifications.TO_CARRY) == [author.id]
@@ -153,12 +153,12 @@ def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, c
 
 def test_reminded_twice_and_promised_nothing_once_that_time_is_over(story, client):
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     until = cycles.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
     story.pass_days((until - story.now).days + 1)
     assert told(notifications.TO_CARRY) == [proposal.author_id] * 2
-    with act() as now:
+    with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, proposal, now)
     assert (told(notifications.LAPSED_DEFERRED), told(notifications.LAPSED)) == ([], [proposal.author_id])
     assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text

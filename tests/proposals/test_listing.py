@@ -8,7 +8,7 @@ from makers.troubles import Neighbourhood
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import page_queries, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
@@ -40,7 +40,7 @@ def test_what_is_submitted_is_listed_and_counted_as_it_stands(story):
 )
 def test_doctor_names_a_list_that_was_changed(story, forged):
     story.submitted()
-    with act():
+    with begin_write():
         db.session.execute(sa.text(forged))
     assert [one.check for one in checks.listed()] == [checks.LISTED]
 

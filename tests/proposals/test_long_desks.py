@@ -11,7 +11,7 @@ from micro_projects.kernel.actor import Holding
 from micro_projects.kernel.desk import MOST
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.screening import actions as screening
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -34,17 +34,17 @@ def test_the_last_of_many_reaches_every_desk(story, client):
     assert f"只列最急的 {MOST} 件" in page
     assert listed(desk_queries.desk, officer) == [one.code for one in first]
 
-    with act() as now:
+    with begin_write() as now:
         for one in first:
             screening.prepare_screening(worker, one, None, "没有发现问题。", now)
     assert listed(desk_queries.desk, worker) == [last.code]
 
-    with act() as now:
+    with begin_write() as now:
         for one in many:
             screening.screen(officer, one, True, None, "形式要件齐备。", now)
     assert "至少有" not in client.get("/desk").text
     story.pass_until(last, "deliberating")
-    with act() as now:
+    with begin_write() as now:
         for one in first:
             conditions.lawful(officer, one, now)
     counsel = replace(officer, holdings=(Holding("counsel", 0, last.path),))

@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUR = timedelta(hours=1)
@@ -39,7 +39,7 @@ def sees(story: Story, who: str, path: str) -> str:
 
 def refused(story: Story) -> Proposal:
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     return proposal
 
@@ -72,7 +72,7 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
     first = decision_actions.ask_until(proposal)
     story.clock.move_to(first - HOUR)
     outages.down(story.clock, first + HOUR)
-    with pytest.raises(Refused, match="days_owed"), act() as now:
+    with pytest.raises(Refused, match="days_owed"), begin_write() as now:
         decision_actions.asked(proposal.id, True, story.as_("moderator"), now)
     assert state_after_tick(story, proposal) == "refused"
     [due] = calls("agenda_due", "proposal.ask_district", story.founded.community, story.now)
@@ -81,7 +81,7 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
     for who in ("moderator", "resident01"):
         assert f"复议的期限顺延到{last_minute(due.until)}" in sees(story, who, "/letters")
     if asks:
-        with act() as now:
+        with begin_write() as now:
             chair = story.as_("moderator")
             calls("motion_decided", "proposal.ask_district", proposal.id, "carry", chair, now)
     story.clock.move_to(due.until)
@@ -90,7 +90,7 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
 
 def test_a_council_that_voted_not_to_ask_has_lost_nothing(story: Story) -> None:
     proposal = refused(story)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
     outages.down(story.clock, decision_actions.ask_until(proposal) + HOUR)
     assert state_after_tick(story, proposal) == "refused_finally"

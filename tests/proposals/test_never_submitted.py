@@ -8,7 +8,7 @@ import pytest
 from makers.proposals import TEXT
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -20,7 +20,7 @@ TITLE = "没有交出去的想法"
 def test_no_page_shows_it_to_others(story, client, end):
     draft = story.draft(replace(TEXT, title=TITLE))
     if end:
-        with act() as now:
+        with begin_write() as now:
             end(CLOCK_ACTOR if end is actions.lapse else story.as_("resident01"), draft, now)
     given = {"code": draft.code, "kind": "proposal", "number": 1, "token": "x"}
     given |= {"promise_kind": "consent", "opinion_kind": "price"}

@@ -30,7 +30,7 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.voting import Story
 
@@ -83,7 +83,7 @@ def counted_again(year: Story, wins: str) -> None:
 
 
 def withheld(year: Story, notice: Notice) -> None:
-    with act() as now:
+    with begin_write() as now:
         entry, log = notices.entry_of(notice), current_log()
         row = redactions.request(
             year.actor("officer"), entry, log, ["text"], "personal", "个人信息保护法", now
@@ -102,7 +102,7 @@ def test_corrections_in_a_later_log_of_notices_that_are_withheld_lead_to_approva
     withheld(year, notice)
     year.to(year.clock.now())
     last = heads.last_signed(heads.head())
-    with act() as now:
+    with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", last, "example.org", now)
     voids.uphold(year, made, "fact")
     year.to(in_force(wins).gate_unconfirmed_at)
@@ -113,7 +113,7 @@ def test_corrections_in_a_later_log_of_notices_that_are_withheld_lead_to_approva
 @pytest.mark.each_database
 def test_a_stored_correction_of_a_void_rounds_notice_is_no_notice_of_the_next(year: Story) -> None:
     _, wins = selected_anew(year)
-    with act() as now:  # as the first release posted it
+    with begin_write() as now:  # as the first release posted it
         late = disclosure_actions.supplement(CLOCK_ACTOR, "D3", queries.by_code(wins), now, why="fact")
     year.to(late.gate_unconfirmed_at)
     with pytest.raises(Refused, match="no_notice"):
@@ -130,12 +130,12 @@ def test_a_letter_against_a_void_rounds_supplement_leaves_the_next_round_alone(
     year: Story, outcome: str
 ) -> None:
     notice, wins, loses = result(year)
-    with act() as now:
+    with begin_write() as now:
         supplement = disclosure_actions.supplement(CLOCK_ACTOR, "D3", queries.by_code(wins), now, why="fact")
     voids.uphold(year, voids.object_to(year, supplement, wins), "substance")
     voids.uphold(year, voids.object_to(year, notice, loses))
-    with act() as now:
-        journal.move(queries.by_code(wins), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(queries.by_code(wins), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
     year.to(year.disclose("D2", [queries.by_code(wins)]).gate_unconfirmed_at)
     counted_again(year, wins)
     visits = Objecting(year)
@@ -145,10 +145,10 @@ def test_a_letter_against_a_void_rounds_supplement_leaves_the_next_round_alone(
 
 def forced(year: Story, code: str) -> list[str]:
     """What doctor finds once it is approved with the guards taken away."""
-    with act() as now:
+    with begin_write() as now:
         for name in TRIGGERS:
             db.session.execute(sa.text(f"DROP TRIGGER IF EXISTS {name}"))
-        journal.move(queries.by_code(code), MACHINE, "approve", by=CLOCK_ACTOR, at=now)
+        journal.apply_transition(queries.by_code(code), MACHINE, "approve", by=CLOCK_ACTOR, at=now)
     return [one.what.partition(": ")[2] for one in checks.gates()]
 
 
@@ -172,7 +172,7 @@ def test_doctor_takes_no_notice_for_its_correction_that_still_runs(year: Story) 
 def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(year: Story) -> None:
     notice, wins, _ = result(year)
     year.to(notice.gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(wins), no, now)
         decision_actions.asked(queries.by_code(wins).id, True, year.actor("moderator"), now)
@@ -181,7 +181,7 @@ def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(
     for at, outcome in zip(letters, ("fact", "procedure"), strict=True):
         visits.decides(at, outcome)
     year.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(wins), yes, now)
     assert [*checks.gates()] == []
@@ -201,7 +201,7 @@ def test_an_objection_to_the_round_holds_its_proposals_and_defers_its_winners(ye
 
 def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> None:
     notice, wins, loses = result(year)
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "round", year.round.id, notice, "substance", year.actor("officer"), now)
     assert [queries.by_code(code).state for code in (wins, loses)] == ["deferred", "not_funded"]
 
@@ -224,7 +224,7 @@ def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: S
 
 def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> None:
     gone = queries.by_code("FT-LH-2026-003")
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(year.actor("resident01"), gone, now)
     year.freeze()
     wins, loses = year.codes
@@ -245,12 +245,12 @@ def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> No
 @pytest.mark.parametrize("counted", [False, True])
 def test_a_deferred_one_goes_on_after_d1_while_the_council_may_take_it_up(year: Story, counted: bool) -> None:
     code = "FT-LH-2026-003"
-    with act() as now:
-        journal.move(queries.by_code(code), MACHINE, "defer", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(queries.by_code(code), MACHINE, "defer", by=CLOCK_ACTOR, at=now)
     if counted:
         year.freeze()
         voids.adopted(year, [[year.codes[0]]] * 20)
-    with act() as now:
+    with begin_write() as now:
         supplement = disclosure_actions.supplement(CLOCK_ACTOR, "D1", queries.by_code(code), now, why="fact")
     year.to(supplement.gate_unconfirmed_at)
     assert goes_on(code, supplement) is not counted
@@ -264,8 +264,8 @@ def test_nor_is_it_by_the_correction_of_a_vote_that_is_void(year: Story, advance
     voids.uphold(year, first)
     year.pass_days(1)
     if advanced:
-        with act() as now:
-            journal.move(queries.by_code(code), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        with begin_write() as now:
+            journal.apply_transition(queries.by_code(code), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
     voids.uphold(year, second, "fact")
     year.to((correction := in_force(code, "D2")).gate_unconfirmed_at)
     assert not goes_on(code, correction)
@@ -309,6 +309,6 @@ def test_a_letter_found_after_an_approval_was_late_gives_no_new_time(year: Story
 
 
 def approved_by_district(year: Story, code: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         ruling = decision_actions.Ruling(True, "区办〔2026〕1号", now.date(), "同意")
         decision_actions.decide(year.actor("district"), queries.by_code(code), ruling, now)

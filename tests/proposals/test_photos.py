@@ -14,8 +14,8 @@ from micro_projects.community.files.models import File
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import actions
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -50,7 +50,7 @@ def test_they_are_public_with_the_proposal_and_stand_where_it_stands(story: Stor
     (token, *_) = shown(client, f"/proposals/{draft.code}")
     stranger = client.application.test_client()
     assert stranger.get(f"/files/{token}/480").status_code == 404
-    with act() as now:
+    with begin_write() as now:
         actions.show_similar(story.as_("resident01"), draft, now)
     assert client.post(f"/proposals/{draft.code}/submit").status_code == 303
     code = "FT-LH-2026-001"
@@ -95,9 +95,9 @@ def test_they_are_changed_until_the_ballot(story: Story, client: Client, step: s
     proposal = story.advanced(days=20)
     sign_in(client, "resident01")
     assert add(client, proposal.code) == 303
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
-        take(proposal, step, by=CLOCK_ACTOR, at=now)
+        transition_proposal(proposal, step, by=CLOCK_ACTOR, at=now)
     assert add(client, proposal.code, 2) == status
 
 
@@ -113,7 +113,7 @@ def test_the_author_opens_what_a_worker_put_beside_her_draft(story: Story, clien
 
 def test_but_no_signed_paper_that_the_office_keeps_about_it(story: Story, client: Client) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         kept = db.session.get_one(File, conditions.consent(story.as_("worker1"), proposal, now).file_id)
         at = f"/files/{kept.token}/{480 if kept.is_photo else 'document'}"
     sign_in(client, "resident01")

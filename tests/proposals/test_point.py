@@ -20,8 +20,8 @@ from micro_projects.proposals.points.models import ProposalPoint
 from micro_projects.proposals.points.rules import Where
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -36,7 +36,7 @@ def sign_in(client: Client, login: str) -> None:
 
 
 def put(story: Story, login: str, proposal: Proposal, where: Where) -> None:
-    with act() as now:
+    with begin_write() as now:
         point_actions.set_point(story.as_(login), proposal, where, now)
 
 
@@ -57,8 +57,8 @@ def test_by_the_author_at_first_and_by_a_worker_until_the_ballot_is_frozen(story
     point = point_queries.newest(proposal.id)
     assert point is not None
     assert (point.lon, point.lat, point.grid) == (*INSIDE, "FT-LH-G1")
-    with act() as now:
-        take(proposal, "second", by=story.as_("resident02"), at=now)
+    with begin_write() as now:
+        transition_proposal(proposal, "second", by=story.as_("resident02"), at=now)
     assert refused(story, "resident01", proposal) == "point_author_too_late"
     put(story, "worker1", proposal, Where(grid="FT-LH-G3"))
     newer = point_queries.newest(proposal.id)
@@ -163,7 +163,7 @@ def grid_added(story: Story) -> tuple[int, int]:
     """The map as this process has read it, and a grid that came afterwards."""
     read = map_queries.in_force(story.founded.community)
     assert read is not None
-    with act() as now:
+    with begin_write() as now:
         home = places.place("FT-LH")
         grid = place_actions.add_place(story.as_("admin"), home, "grid", "FT-LH-G5", "第5网格", "Grid 5", now)
     return read.id, grid.id
@@ -180,7 +180,7 @@ def test_a_grid_that_is_added_after_the_map_can_be_chosen(story: Story, client: 
 def test_it_is_named_also_when_another_process_took_the_choice(story: Story, client: Client) -> None:
     proposal = story.submitted()
     map_id, grid_id = grid_added(story)
-    with act() as now:
+    with begin_write() as now:
         there = {"map_id": map_id, "grid_id": grid_id, "by_id": proposal.author_id, "at": now}
         db.session.add(ProposalPoint(proposal_id=proposal.id, **there))
     assert "第5网格" in client.get(f"/proposals/{proposal.code}").text
@@ -194,7 +194,7 @@ def test_a_point_lies_in_the_grid_that_the_map_in_force_draws_around_it(story: S
     assert old is not None
     first, second, *rest = old.map.grids
     changed = (first._replace(code=second.code), second._replace(code=first.code), *rest)
-    with act() as now:
+    with begin_write() as now:
         map_actions.import_map(
             story.as_("admin"), places.place("FT-LH"), replace(old.map, grids=changed), now
         )

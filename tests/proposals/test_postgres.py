@@ -9,7 +9,7 @@ from makers.proposals import TEXT, Story
 from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres]
@@ -23,7 +23,7 @@ def test_from_draft_to_a_late_approval(story: Story, client: Client) -> None:
     story.pass_days(20)
     assert len(page_queries.overdue_approvals("QH/", story.now)) == 1
     ruling = Ruling(True, "12号", date(2026, 6, 1), "")
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, ruling, now)
     assert proposal.state == "approved"
 

@@ -22,7 +22,7 @@ from micro_projects.disclosure.objections import deciding
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 PLANNED = timedelta(days=21)
@@ -68,16 +68,16 @@ def residents_have_their_time(year: Story, left: timedelta = PLANNED) -> None:
 def test_an_objection_that_outlasts_the_window_does_not_end_the_year(year: Story) -> None:
     year.cycle_id = cycle_makers.opened(year.founded, year.now).id
     draft = year.draft(who="resident03")
-    with act() as now:
+    with begin_write() as now:
         said = objections.Said(year.cycle.ref, "资金池写错了")
         made = objections.file_objection(
             year.as_("resident02"), notices.newest(year.cycle_id, "C1")[0], said, now
         )
     by = next(one for one in map(year.as_, ("officer", "officer2", "district")) if one.id == made.handler_id)
-    with act() as now:
+    with begin_write() as now:
         deciding.acknowledge(by, made, now)
     year.pass_days(13)
-    with act() as now:
+    with begin_write() as now:
         deciding.decide(by, made, "fact", "属实，已更正。", now)
     until_the_gate_opens(year)
     residents_have_their_time(year)
@@ -87,14 +87,14 @@ def test_an_objection_that_outlasts_the_window_does_not_end_the_year(year: Story
 
 def test_nor_does_an_officer_who_opens_it_after_the_windows_end(year: Story) -> None:
     moderator = year.as_("moderator")
-    with act() as now:
+    with begin_write() as now:
         cycle = cycle_actions.plan(
             moderator, year.founded.place(), 2026, Pack(), cycle_makers.dates(now), now
         )
         cycle_actions.decided(cycle.id, True, moderator, now)
     year.cycle_id = cycle.id
     year.clock.forward(timedelta(days=30))
-    with act() as now:
+    with begin_write() as now:
         cycle_actions.open_cycle(year.as_("officer"), cycle, now)
     until_the_gate_opens(year)
     residents_have_their_time(year, PLANNED - timedelta(days=5))  # nobody looked into the letter box
@@ -111,7 +111,7 @@ def test_nor_a_program_that_was_down_all_the_time(year: Story) -> None:
 
 def test_an_urgent_order_meanwhile_takes_nothing_from_residents(year: Story) -> None:
     year.cycle_id = cycle_makers.opened(year.founded, year.now).id
-    with act() as now:
+    with begin_write() as now:
         urgent_actions.order(year.as_("officer"), year.as_("worker1").id, year.cycle, TEXT, now, matter=None)
     year.clock.forward(timedelta(days=30))
     year.pass_days(1)
@@ -121,7 +121,7 @@ def test_an_urgent_order_meanwhile_takes_nothing_from_residents(year: Story) -> 
 
 def test_the_rules_are_offered_until_their_notice_ends_not_until_proposing_begins(year: Story) -> None:
     moderator = year.as_("moderator")
-    with act() as now:
+    with begin_write() as now:
         dates = cycle_makers.dates(now + timedelta(days=40))
         cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Pack(), dates, now)
         cycle_actions.decided(cycle.id, True, moderator, now)

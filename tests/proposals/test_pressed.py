@@ -16,7 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.walker import Walker
 
@@ -31,7 +31,7 @@ def as_(app, settings):
 
 def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ["risk"])
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     worker = as_("worker1")
@@ -50,7 +50,7 @@ def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
 
 def test_a_worker_carries_for_the_author_and_the_two_lead_to_each_other(story: Story, as_) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     cycles.opened(story.founded, story.now, year=2027)
     story.pass_days(14)

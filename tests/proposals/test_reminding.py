@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.proposals.conditions import reminding
 from micro_projects.proposals.conditions.queries import freeze_by
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -52,7 +52,7 @@ def test_an_author_hears_twice_before_the_day_and_never_after_it(story: Story) -
 def test_what_was_given_is_not_asked_for_again(story: Story) -> None:
     proposal = story.advanced()
     left(story, 10)
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ("consent", "maintainer"))
     left(story, 3)
     assert len(heard(story)) == 1

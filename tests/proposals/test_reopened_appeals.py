@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
@@ -39,14 +39,14 @@ def test_the_cycle_does_not_end_before_the_appeals(inside, clock, founded, appea
     go(cycles.phases(story.cycle_id)["proposing"].ends_at)
     notice = queries.first_notice(story.cycle_id, "D1")
     ended = notice.ends_at
-    with act() as now:
+    with begin_write() as now:
         proposal_actions.withdraw(story.as_("resident02"), other, now)
     go(ended + timedelta(hours=9))
     holidays.last_day_off(ended)
     go(story.now)
     assert notice.ends_at > story.now
     if appeals:
-        with act() as now:
+        with begin_write() as now:
             actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
     assert cycles.by_id(story.cycle_id).state == "open"
     go(story.now + timedelta(days=14))
@@ -81,21 +81,21 @@ def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, los
         visits = Visits(story.app, story.clock)
         page = visits.sees("resident01", f"/proposals/{proposal.code}")
         assert ("去申诉" in page, "期限还要顺延" in page) == (True, True)
-        with pytest.raises(Refused, match="days_owed"), act() as now:
+        with pytest.raises(Refused, match="days_owed"), begin_write() as now:
             actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
         outages.look(served=True)
     to(story, story.now)
     to(story, max(story.now, ended))
     assert (notice.ends_at > story.now, story.cycle.state) == (True, "open")
     assert "截止时间顺延到" in Visits(story.app, story.clock).sees("resident01", "/letters")
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
 
 
 def test_and_none_once_its_last_gate_has_passed(story: Story) -> None:
     proposal, notice = nobody_screened_in(story)
     ended = notice.ends_at
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
     to(story, notice.gate_unconfirmed_at)
     holidays.last_day_off(ended)

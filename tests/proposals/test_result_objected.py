@@ -28,8 +28,8 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting.freezing.queries import roll_until
 from micro_projects.voting.rounds import queries as rounds
-from micro_projects.web.i18n.messages import fill
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import format_message
+from micro_projects.web.transactions import begin_write
 from support import examined, voids
 from support.voting import CONDITIONS, Story
 
@@ -83,7 +83,7 @@ def test_a_fault_of_procedure_upheld_against_one_winner_is_told_to_the_vote(year
     notice = voted(year, 7, 7, 6)
     round_id, winner = year.round.id, queries.by_code(year.codes[0])
     assert winner.state == "selected"
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "proposal", winner.id, notice, "procedure", year.actor("officer2"), now)
     assert rounds.by_id(round_id).state == "void"
 
@@ -92,7 +92,7 @@ def test_nothing_is_approved_whose_text_was_another_on_the_ballot(year: Story) -
     frozen(year)
     year.to(voted(year, 7, 7, 6).gate_unconfirmed_at)
     changed, same = year.codes[:2]
-    with act():
+    with begin_write():
         db.session.execute(text("DROP TRIGGER round_project_fixed"))
         db.session.execute(
             text("UPDATE round_project SET text_hash = X'00' WHERE code = :code"), {"code": changed}
@@ -150,7 +150,7 @@ def test_a_round_that_is_void_ends_no_year_though_its_winners_were_deferred(year
     voids.uphold(year, one, "substance")
     voids.uphold(year, other, "procedure")
     for proposal in map(queries.by_code, codes):
-        with act() as now:
+        with begin_write() as now:
             conditions.opine(year.actor("officer"), proposal, proposal.estimate, now)
     year.pass_days(3)
     due = calls("agenda_due", "proposal.advance", year.founded.community, year.clock.now())
@@ -161,7 +161,7 @@ def test_a_text_that_was_rightly_objected_to_is_not_approved_for_being_on_the_ba
     year.open_cycle()
     stays, goes = year.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     visits, d2 = Objecting(year), newest(stays, "D2")
-    with act() as now:
+    with begin_write() as now:
         residents = (year.actor(f"resident{n:02d}") for n in range(1, 30))
         actions.withdraw(next(one for one in residents if one.id == goes.author_id), goes, now)
     year.freeze()
@@ -174,7 +174,7 @@ def test_a_text_that_was_rightly_objected_to_is_not_approved_for_being_on_the_ba
     refusal = decision_actions.Ruling(
         False, "街办〔2026〕1号", year.clock.now().date(), "异议成立", ground="procedure"
     )
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(year.actor("officer"), queries.by_code(code), refusal, now)
     assert queries.by_code(code).state == "refused"
 
@@ -184,7 +184,7 @@ def deferred_and_voted_without(year: Story) -> tuple[Notice, str]:
     year.open_cycle()
     wins, lacks, _ = made = [year.propose(title, 40_000) for title in ("长者饭堂", "夜间照明", "健身角")]
     year.deliberate(made)
-    with act() as now:
+    with begin_write() as now:
         journal.move_all([wins, lacks], MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         year.meet([wins], CONDITIONS, now)
     year.disclose("D2", [wins, lacks])
@@ -202,7 +202,7 @@ def test_what_is_deferred_stays_so_when_no_vote_can_follow(year: Story) -> None:
 
 def test_nor_does_a_fault_of_the_council_cost_it_its_seconds(year: Story) -> None:
     deferred = queries.by_code(deferred_and_voted_without(year)[1])
-    with act() as now:
+    with begin_write() as now:
         upheld = (newest(deferred, "D2"), "procedure", year.actor("officer"), now)
         calls("objection_upheld", "proposal", deferred.id, *upheld)
     assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, False)
@@ -215,7 +215,7 @@ def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Sto
     notice = voted(year, 20)
     voids.take_up_last(year, objection := voids.object_to(year, notice, b))
     year.to(notice.gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(a), no, now)
         decision_actions.asked(queries.by_code(a).id, True, year.actor("moderator"), now)
@@ -223,7 +223,7 @@ def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Sto
     year.pass_days(1)
     assert year.round.budget.fen == 150_000_00
     year.to(voids.adopted(year, [[b]] * 20).gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
         decision_actions.decide_finally(year.actor("district"), queries.by_code(a), yes, now)
     assert queries.by_code(a).state == "approved"
@@ -252,13 +252,13 @@ def test_the_district_reviews_a_refusal_whatever_becomes_of_the_notice(
     visits = frozen(year)
     notice, code = voted(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
         decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
 
     def approve() -> None:
-        with act() as now:
+        with begin_write() as now:
             yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
             decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)
 
@@ -276,7 +276,7 @@ def frozen_with_one_withdrawn(year: Story) -> tuple[Objecting, Notice]:
     year.open_cycle()
     *_, goes = year.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     d2 = newest(goes, "D2")
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(year.actor("worker1"), goes, now)
     year.freeze()
     return Objecting(year), d2
@@ -299,14 +299,16 @@ def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
     other, faulty = reversed(year.codes) if won else year.codes
     notice, proposal = voted(year, 20), queries.by_code(faulty)
     void = year.round
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "proposal", proposal.id, d2, "substance", year.actor("district"), now)
         upheld = (notice, "procedure", year.actor("district"), now)
         calls("objection_upheld", "proposal", queries.by_code(other).id, *upheld)
     year.pass_days(1)
     assert (year.codes, proposal.state) == ([other], "not_funded")
     [said] = [one for one in entries_of(void.ref) if one.kind == "round.voided"]
-    assert f"重新投票。{faulty}不再表决" in fill(said.sentence, json.loads(said.sentence_facts), "zh")
+    assert f"重新投票。{faulty}不再表决" in format_message(
+        said.sentence, json.loads(said.sentence_facts), "zh"
+    )
     assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
     assert (stage(year, faulty), stage(year, other)) == ("not_funded", "on_ballot")
     assert "不参加重新表决" in " ".join(
@@ -323,7 +325,7 @@ def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: 
     proposal = queries.by_code(faulty)
     if void:
         voids.void(year, "roll")
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "proposal", proposal.id, d2, "substance", year.actor("district"), now)
     if not void:  # a ballot that is frozen stays as it is
         assert (proposal.state, stage(year, faulty)) == ("on_ballot", "on_ballot")
@@ -360,7 +362,7 @@ def test_the_vote_that_was_promised_is_called_off_when_the_last_text_has_ended(y
     year.pass_days(1)
     assert "重新投票开始时会另行通知" in visits.sees("resident05", "/letters")
     for code, last in zip(year.codes, (False, True), strict=True):
-        with act() as now:
+        with begin_write() as now:
             upheld = (d2, "substance", year.actor("district"), now)
             calls("objection_upheld", "proposal", queries.by_code(code).id, *upheld)
         year.to(year.clock.now())
@@ -387,12 +389,12 @@ def test_nor_does_the_district_approve_one_objected_to_after_its_refusal(
     visits, d2 = frozen_with_one_withdrawn(year)
     notice, code = voted(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
 
     def ask() -> None:
-        with act() as now:
+        with begin_write() as now:
             decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
 
     def uphold() -> None:
@@ -401,9 +403,9 @@ def test_nor_does_the_district_approve_one_objected_to_after_its_refusal(
     for step in (ask, uphold) if asked_before else (uphold, ask):
         step()
     yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
-    with pytest.raises(Refused, match="never_rewritten"), act() as now:
+    with pytest.raises(Refused, match="never_rewritten"), begin_write() as now:
         decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide_finally(year.actor("district"), queries.by_code(code), no, now)
 
 
@@ -429,11 +431,11 @@ def test_and_the_review_by_the_district(year: Story) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     notice, code = voted(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
         decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
     visits.letter(d2, "procedure")
     yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
-    with pytest.raises(Refused, match="held"), act() as now:
+    with pytest.raises(Refused, match="held"), begin_write() as now:
         decision_actions.decide_finally(year.actor("district"), queries.by_code(code), yes, now)

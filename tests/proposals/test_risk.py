@@ -26,7 +26,7 @@ from micro_projects.proposals.conditions.rules import ASPECTS, Aspect
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -35,13 +35,17 @@ WHO = "街道平安办"
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
 
 def state(proposal: Proposal) -> str:
-    return next(line.state for line in condition_queries.of([proposal])[proposal.id] if line.kind == "risk")
+    return next(
+        line.state
+        for line in condition_queries.load_conditions([proposal])[proposal.id]
+        if line.kind == "risk"
+    )
 
 
 scores = st.tuples(st.integers(0, 3), st.integers(1, 3))
@@ -89,7 +93,7 @@ def test_every_aspect_is_answered(story: Story) -> None:
             "not_allowed",
             lambda now, by=by: risk_actions.assess_risk(by, proposal, WHO, conditions.SAFE, now),
         )
-    with act() as now:
+    with begin_write() as now:
         risk_actions.assess_risk(worker, proposal, WHO, conditions.risky(1, 2), now)
     assert state(proposal) == "met"
     refused("risk_stands", lambda now: risk_actions.confirm_risk(worker, proposal, now))
@@ -100,13 +104,13 @@ def test_every_aspect_is_answered(story: Story) -> None:
 def test_a_high_risk_waits_for_its_hearing(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(officer, proposal, now, ["legality", "consent", "maintainer"])
         risk_actions.assess_risk(officer, proposal, WHO, conditions.risky(3, 3), now)
     assert state(proposal) == "hearing"
     refused("hearing_needed", lambda now: risk_actions.confirm_risk(officer, proposal, now))
     # assessing it lower does not go round the hearing, nor does the database's owner
-    with act() as now:
+    with begin_write() as now:
         risk_actions.assess_risk(officer, proposal, WHO, conditions.SAFE, now)
     assert state(proposal) == "hearing"
     with pytest.raises(DatabaseError, match="proposal_conditions_met"):
@@ -115,7 +119,7 @@ def test_a_high_risk_waits_for_its_hearing(story: Story) -> None:
     held(story, hearing := called(story, proposal, "hearing"))
     answered(story, hearing)
     assert state(proposal) == "hearing"  # held is not enough: after it the assessment is confirmed or revised
-    with act() as now:
+    with begin_write() as now:
         row = risk_actions.confirm_risk(officer, proposal, now)
     assert (row.hearing, state(proposal)) == (hearing, "met")
     assert condition_queries.unmet(proposal) == []
@@ -124,14 +128,14 @@ def test_a_high_risk_waits_for_its_hearing(story: Story) -> None:
 def test_a_hearing_for_one_text_and_the_next_text(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         risk_actions.assess_risk(officer, proposal, WHO, conditions.risky(2, 3), now)
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     assert state(proposal) == "outdated"
-    with act() as now:  # still true, and still high: it waits for the hearing
+    with begin_write() as now:  # still true, and still high: it waits for the hearing
         risk_actions.confirm_risk(officer, proposal, now)
     assert state(proposal) == "hearing"
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="两张座椅"), now)
         risk_actions.assess_risk(officer, proposal, WHO, conditions.risky(1, 2), now)
     assert state(proposal) == "met"  # another text, which is not dangerous
@@ -142,7 +146,7 @@ def test_no_approval_without_it(story: Story) -> None:
     proposal = story.selected()
     officer = story.as_("officer")
     yes = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
-    with act():
+    with begin_write():
         db.session.execute(sa.text("DROP TRIGGER risk_assessment_no_update"))
         db.session.execute(sa.text("UPDATE risk_assessment SET version = version + 9"))
     db.session.expire_all()
@@ -151,10 +155,10 @@ def test_no_approval_without_it(story: Story) -> None:
     with pytest.raises(DatabaseError, match="proposal_risk_assessed"):
         db.session.execute(sa.text(f"UPDATE proposal SET state = 'approved' WHERE id = {proposal.id}"))
     db.session.rollback()
-    with act():
+    with begin_write():
         db.session.execute(sa.text("UPDATE risk_assessment SET version = version - 9"))
     db.session.expire_all()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(officer, proposal, yes, now)
     assert proposal.state == "approved"
 

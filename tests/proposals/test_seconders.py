@@ -12,7 +12,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
 from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -21,7 +21,7 @@ def comes_back(story: Story, login: str) -> RollEntry:
     """Struck off the roll, and put on it again."""
     person = counter.person_of(login)
     counter.remove(Visits(story.app, story.clock), person)
-    with act() as now:
+    with begin_write() as now:
         return people_actions.enrol(story.founded.community, None, person, "3-101", now)
 
 
@@ -41,7 +41,7 @@ def test_who_left_the_roll_and_came_back_does_not_second_again(story: Story) -> 
 
 def test_their_second_is_carried_into_the_next_cycle(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     comes_back(story, "resident10")
     opened(story.founded, story.now, year=2027)

@@ -16,7 +16,7 @@ from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import VISITOR, counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -69,7 +69,7 @@ def test_of_two_deadlines_for_a_new_version_the_later_holds(story: Story, visits
 
 
 def assessed(story: Story, proposal: Proposal) -> Proposal:
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     return proposal
 
@@ -112,7 +112,7 @@ def test_a_letter_found_during_the_vote_puts_the_item_off(story: Story, visits: 
 
 
 def upheld(story: Story, proposal: Proposal, kind: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         by = story.as_("officer2")
         calls("objection_upheld", "proposal", proposal.id, newest(proposal, kind), "substance", by, now)
 

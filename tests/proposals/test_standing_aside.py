@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUSEMATE, NEIGHBOUR = "resident02", "resident03"
@@ -22,7 +22,7 @@ HOUSEMATE, NEIGHBOUR = "resident02", "resident03"
 
 def in_office(story: Story, role: str, *logins: str) -> None:
     place = places.place("FT-LH" if role == "worker" else "FT")
-    with act() as now:
+    with begin_write() as now:
         for login in logins:
             give_role(story.as_("admin"), place, story.as_(login).id, role, now.date(), None, now)
 
@@ -40,7 +40,7 @@ def test_nobody_of_the_household_screens(story: Story) -> None:
     proposal = story.seconded()
     at = f"/proposals/{proposal.code}"
     in_office(story, "officer", HOUSEMATE, NEIGHBOUR)
-    with pytest.raises(Refused, match="own_interest"), act() as now:
+    with pytest.raises(Refused, match="own_interest"), begin_write() as now:
         screening_actions.screen(story.as_(HOUSEMATE), proposal, True, None, "要件齐备。", now)
     for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
         assert on_desk(story, login, desk_queries.SCREEN) is asked
@@ -58,7 +58,7 @@ def test_a_worker_of_the_household_still_prepares_it(story: Story) -> None:
 def test_nobody_of_the_household_approves(story: Story) -> None:
     proposal = story.selected()
     in_office(story, "officer", HOUSEMATE, NEIGHBOUR)
-    with pytest.raises(Refused, match="own_interest"), act() as now:
+    with pytest.raises(Refused, match="own_interest"), begin_write() as now:
         decide(story.as_(HOUSEMATE), proposal, Ruling(True, "福街会1号", date(2026, 6, 1), ""), now)
     for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
         assert on_desk(story, login, desk_queries.DECIDE) is asked

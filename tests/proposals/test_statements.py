@@ -16,7 +16,7 @@ from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import VISITOR, counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
@@ -33,7 +33,7 @@ def read(story: Story, proposal: Proposal) -> tuple[str, int]:
 @pytest.mark.each_database
 def test_the_page_of_one_that_the_council_deferred(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
     page, asked = read(story, proposal)
     assert "居民议事会决定顺延" in page
@@ -44,7 +44,7 @@ def test_the_page_of_one_that_the_council_deferred(story: Story) -> None:
 @pytest.mark.each_database
 def test_the_page_of_a_refused_one(story: Story) -> None:
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     assert read(story, proposal)[1] <= VISITOR
 

@@ -11,32 +11,32 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.versions.actions import correct
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 SERVICE = replace(TEXT, kind="service")
 
 
 def of_organisation(proposal: Proposal, answers: int) -> Proposal:
-    with act():
+    with begin_write():
         proposal.organisation, proposal.survey_answers = "老年协会", answers
     return proposal
 
 
 def test_not_by_a_correction(story: Story) -> None:
     proposal = of_organisation(story.submitted(), 49)
-    with pytest.raises(Refused, match="survey_needed"), act() as now:
+    with pytest.raises(Refused, match="survey_needed"), begin_write() as now:
         correct(story.as_("resident01"), proposal, SERVICE, now)
     of_organisation(proposal, 50)
-    with act() as now:
+    with begin_write() as now:
         correct(story.as_("resident01"), proposal, SERVICE, now)
     assert proposal.kind == "service"
 
 
 def test_nor_by_a_new_version(story: Story) -> None:
     proposal = of_organisation(story.deliberating(), 49)
-    with pytest.raises(Refused, match="survey_needed"), act() as now:
+    with pytest.raises(Refused, match="survey_needed"), begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, SERVICE, now)
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张座椅。"), now)
     assert proposal.version == 2

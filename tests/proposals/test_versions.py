@@ -10,7 +10,7 @@ import pytest
 from makers.proposals import TEXT, Story
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ def test_any_two_are_compared_word_by_word(story: Story, client: Client) -> None
         replace(TEXT, wish="装两张座椅。"),
         replace(TEXT, wish="装两张长椅。", estimate=Money.yuan(9_000)),
     ):
-        with act() as now:
+        with begin_write() as now:
             text_actions.amend(story.as_("resident01"), proposal, words, now)
     assert f'href="{here}"' in client.get(f"/proposals/{proposal.code}").text
     newest = client.get(here).text

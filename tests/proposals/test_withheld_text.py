@@ -20,7 +20,7 @@ from micro_projects.ops import startup
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.withheld import withheld_words
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -31,7 +31,7 @@ def withhold(story: Story, proposal: Proposal, words: str, *more: str, kind: str
     log = db.session.get_one(Log, entry.log_id)
     names = [part.name for part in notices.parts(entry) if part.body == words.encode()][:1]
     names += more
-    with act() as now:
+    with begin_write() as now:
         row = redactions.request(story.as_("officer"), entry, log, names, "personal", "个人信息保护法", now)
         redactions.confirm(story.as_("district"), row, log, now)
 
@@ -45,7 +45,7 @@ def printed(proposal: Proposal, kind: str) -> str:
 def test_a_supplement_leaves_it_withheld(story: Story) -> None:
     proposal = story.deliberating()
     withhold(story, proposal, TEXT.problem)
-    with act() as now:
+    with begin_write() as now:
         calls(
             "objection_upheld",
             "proposal",
@@ -67,7 +67,7 @@ def test_the_next_notice_leaves_it_withheld_until_it_is_written_anew(story: Stor
     withhold(story, proposal, TEXT.problem)
     story.pass_days(20)  # its bytes are destroyed
     proposal = queries.by_id(proposal.id)
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(
             story.as_("resident01"), proposal, replace(TEXT, title="座椅", problem=problem), now
         )
@@ -83,7 +83,7 @@ def test_the_same_words_of_another_author_are_printed(story: Story) -> None:
     story.pass_until(other, "deliberating")
     withhold(story, one, TEXT.problem)
     other = queries.by_id(other.id)
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), other, other.estimate, now)
     story.advance(other)
     assert TEXT.problem in printed(other, "D2")
@@ -95,7 +95,7 @@ def test_it_stays_withheld_when_the_facts_that_say_whose_it_was_went_along(story
     withhold(story, proposal, TEXT.problem, "facts")
     story.pass_days(days)
     proposal = queries.by_id(proposal.id)
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
     assert TEXT.problem not in printed(proposal, "D2")
@@ -113,7 +113,7 @@ def test_so_it_does_of_a_proposal_that_was_screened_out(story: Story) -> None:
 def test_a_notice_that_printed_no_screening_takes_none_along(story: Story) -> None:
     proposal = story.deliberating()
     as_long = "长" * len(queries.screening(proposal.id).reason)
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, problem=as_long), now)
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
@@ -125,7 +125,7 @@ def test_a_notice_that_printed_no_screening_takes_none_along(story: Story) -> No
 def test_an_upgrade_takes_it_out_of_the_search(story: Story) -> None:
     proposal, pages = story.deliberating(), Objecting(story)
     withhold(story, proposal, TEXT.problem)
-    with act() as now:  # as an earlier release left it
+    with begin_write() as now:  # as an earlier release left it
         indexing.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
     assert proposal.code in pages.sees("", "/search?q=摔倒")
     startup.derive()

@@ -26,8 +26,8 @@ def main(name: str, target: int) -> None:
     from micro_projects.kernel import canonical
     from micro_projects.kernel.actor import CLOCK_ACTOR
     from micro_projects.kernel.tlog import merkle
-    from micro_projects.web.i18n.messages import say
-    from micro_projects.web.transactions import act
+    from micro_projects.web.i18n.messages import build_message
+    from micro_projects.web.transactions import begin_write
     from support import disclosed
 
     disclosed.only_made_up()
@@ -47,16 +47,16 @@ def main(name: str, target: int) -> None:
         place = places.place("QH")
         for number in range(target):
             code = f"{name}-{number}"
-            with act() as now:
+            with begin_write() as now:
                 log = disclosing.current_log()
                 db.session.refresh(log)
                 if log.size >= target:
                     return
-                journal.write(CLOCK_ACTOR, "test.append", None, now, code=code)
+                journal.write_audit_entry(CLOCK_ACTOR, "test.append", None, now, code=code)
                 for n in range(IN_FULL):
                     first = disclosing.disclose(
                         "cycle.ended",
-                        say("第%(n)d条", n=n),
+                        build_message("第%(n)d条", n=n),
                         place_id=place.id,
                         path=place.path,
                         at=now,

@@ -19,7 +19,7 @@ def fill(folder: Path, url: str) -> None:
     from micro_projects.disclosure.signing.signer import sign_due
     from micro_projects.extensions import db
     from micro_projects.kernel.clock import ManualClock
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
     home = folder / f"founded-{url.split(':')[0].split('+')[0]}"
     environment = {
@@ -30,7 +30,7 @@ def fill(folder: Path, url: str) -> None:
     app = create_app(from_environment(environment), ManualClock(START))
     password = hash_password(PASSWORD)
     with app.app_context():
-        with act() as now:
+        with begin_write() as now:
             found(now, password)
         sign_due(app)
         db.session.remove()

@@ -6,7 +6,7 @@ from micro_projects.extensions import db
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers.models import KeyShare
 from micro_projects.voting.keepers.words import Share
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 LOGINS = {"moderator": "moderator", "affairs": "affairs", "auditor": "auditor"}
@@ -14,12 +14,12 @@ LOGINS = {"moderator": "moderator", "affairs": "affairs", "auditor": "auditor"}
 
 def take(story: Story, seat: str, login: str = "") -> Share:
     by = story.actor(login or LOGINS[seat])
-    with act() as now:
+    with begin_write() as now:
         return keeper_actions.take(by, story.round, seat, now)
 
 
 def confirm(story: Story, seat: str, share: Share, login: str = "") -> None:
-    with act() as now:
+    with begin_write() as now:
         mine = db.session.get_one(KeyShare, (story.round.id, seat))
         typed = [str(share[int(at) - 1] + 1) for at in mine.asked.split()]
         keeper_actions.confirm(story.actor(login or LOGINS[seat]), story.round, typed, now)

@@ -33,7 +33,7 @@ def _fill(folder: Path, made: str) -> None:
     from micro_projects.extensions import db
     from micro_projects.kernel.clock import ManualClock
     from micro_projects.kernel.hooks import calls
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
     from support.boards import HEARD, hang
     from support.voting import Story
 
@@ -49,7 +49,7 @@ def _fill(folder: Path, made: str) -> None:
         calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
     password = hash_password(PASSWORD)
     with app.app_context():
-        with act() as now:
+        with begin_write() as now:
             district = found(now, password)
         story = Story(app, clock, district)
         story.open_cycle()

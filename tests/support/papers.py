@@ -19,7 +19,7 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import run_actions as paper_run_actions
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 
@@ -35,14 +35,14 @@ def entry_of(story: Story, login: str) -> RollEntry:
 def print_sheets(story: Story, sheets: int) -> list[str]:
     """Order, print and count; the serials, in no order that a stub has."""
     by, drawn = story.actor("worker1"), list[str]()
-    with act() as now:
+    with begin_write() as now:
         runs = [run.number for run in paper_run_actions.order(by, story.round, sheets, now)]
     for number in runs:
-        with act() as now:
+        with begin_write() as now:
             run = paper_sheet_queries.run_or_404(story.round.id, number)
             serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(story.round.id))
             paper_run_actions.print_run(by, story.round, run, serials, now)
-        with act() as now:
+        with begin_write() as now:
             run = paper_sheet_queries.run_or_404(story.round.id, number)
             paper_run_actions.count_run(by, story.round, run, now)
         drawn += serials
@@ -52,20 +52,20 @@ def print_sheets(story: Story, sheets: int) -> list[str]:
 def hand_out(story: Story, first: int, last: int, to: str = "worker1", purpose: str = "counter") -> None:
     """A stack to somebody."""
     stack = (story.actor("worker1"), story.round, first, last, purpose, story.actor(to).id)
-    with act() as now:
+    with begin_write() as now:
         paper_actions.hand_out(*stack, now)
 
 
 def hand_in(story: Story, login: str, number: int, press: str = "") -> bool:
     """A resident's ballot at the counter."""
     entry = entry_of(story, login)
-    with act() as now:
+    with begin_write() as now:
         return paper_actions.hand_in(story.actor("worker1"), story.round, entry, number, press, now)
 
 
 def take_back(story: Story, first: int, last: int) -> int:
     """What was not used."""
-    with act() as now:
+    with begin_write() as now:
         return paper_actions.take_back(story.actor("worker1"), story.round, first, last, now)
 
 
@@ -82,7 +82,7 @@ def enter(story: Story, login: str, serial: str, typed: str) -> None:
     """One ballot as a worker types it."""
     round_ = story.round
     marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
-    with act() as now:
+    with begin_write() as now:
         paper_entry_actions.enter(story.actor(login), round_, serial, marks, now)
 
 
@@ -90,7 +90,7 @@ def read_by(story: Story, login: str, ballots: Mapping[str, str]) -> None:
     """A worker's whole sitting."""
     for serial, typed in ballots.items():
         enter(story, login, serial, typed)
-    with act() as now:
+    with begin_write() as now:
         paper_entry_actions.finish_pass(story.actor(login), story.round, now)
 
 
@@ -98,13 +98,13 @@ def settle(story: Story, login: str, serial: str, typed: str) -> None:
     """A third person, the sheet in hand."""
     round_ = story.round
     marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
-    with act() as now:
+    with begin_write() as now:
         paper_entry_actions.settle(story.actor(login), round_, serial, marks, now)
 
 
 def finish(story: Story, in_box: int, because: str = "", login: str = "worker1") -> None:
     """All of the box is in."""
-    with act() as now:
+    with begin_write() as now:
         paper_entry_actions.finish(story.actor(login), story.round, in_box, because, now)
 
 
@@ -118,7 +118,7 @@ def to_entering(story: Story) -> None:
 def leave_office(story: Story, login: str, role: str) -> None:
     """Somebody's term ends today, and two days pass."""
     query = select(RoleHolding).filter_by(person_id=story.actor(login).id, role=role)
-    with act() as now:
+    with begin_write() as now:
         holding = db.session.scalars(query).one()
         place = db.session.get_one(Place, holding.place_id)
         people_actions.end_role(story.actor("admin"), place, holding, now.date(), now)

@@ -21,12 +21,12 @@ def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
     from micro_projects.community.people.actions import hash_password
     from micro_projects.demo.founding import found
     from micro_projects.extensions import db
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
     password = hash_password(PASSWORD)
     with continued(home, url, at) as stage:
         with stage.app.app_context():
-            with act() as now:
+            with begin_write() as now:
                 found(now, password)
             db.session.remove()
         yield stage

@@ -8,12 +8,12 @@ from micro_projects.community.people import actions, queries
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def leaves(founded, login: str, role: str, in_days: int = 0) -> None:
     """From today, or so many days later."""
-    with act() as now:
+    with begin_write() as now:
         for held in queries.holdings(founded.actor(login, now).id, now):
             if held.role == role:
                 term = queries.holding(held.id)
@@ -24,7 +24,7 @@ def leaves(founded, login: str, role: str, in_days: int = 0) -> None:
 
 def takes_office(founded, login: str, role: str, place: str, in_days: int = 0) -> None:
     """In the place of that code, without an end."""
-    with act() as now:
+    with begin_write() as now:
         by, who = founded.actor("admin", now), founded.actor(login, now).id
         first = now.astimezone(ZONE).date() + timedelta(days=in_days)
         actions.give_role(by, places.place(place), who, role, first, None, now)

@@ -22,7 +22,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import kept, naming, rundir
 from support.databases import Databases
 from support.kept import Stand
@@ -45,7 +45,7 @@ class Story:
         Story.made.append(code)
         Story.fell = secrets.token_hex(8)
         place = self.founded.place()
-        with act():
+        with begin_write():
             made = journal.new_subject("proposal", code, place.id, place.path)
         (self.app.extensions["settings"].home / "photo").write_text(code)
         self.clock.forward(timedelta(days=2))
@@ -159,7 +159,7 @@ def test_who_wrote_before_gets_it_made(again):
     again().begin("before")
     story = again()
     place = story.founded.place()
-    with act():
+    with begin_write():
         journal.new_subject("proposal", "written", place.id, place.path)
     story.begin("before")
     story.begin("after")
@@ -185,7 +185,7 @@ def test_another_process_may_have_written(again, inside):
     def write() -> None:
         db.engine.dispose(close=False)
         place = story.founded.place()
-        with act():
+        with begin_write():
             journal.new_subject("proposal", "elsewhere", place.id, place.path)
 
     db.session.rollback()

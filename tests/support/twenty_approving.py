@@ -24,7 +24,7 @@ from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.twenty import Cast, Life, Played
 
 if TYPE_CHECKING:
@@ -101,7 +101,7 @@ def _proposed(stage: Stage, lives: Sequence[Life]) -> Cast:
         for n, life in enumerate(lives, 1):
             words = replace(TEXT, title=life.title, kind=life.kind, estimate=Money.yuan(life.cost))
             made = story.seconded(words, f"resident{n:02d}", by=n + 1)
-            with act() as now:
+            with begin_write() as now:
                 screening_actions.screen(story.as_("officer"), made, True, None, "形式要件齐备。", now)
             cast.append(Played(life, made.code))
         db.session.remove()
@@ -117,7 +117,7 @@ def _each(stage: Stage, cast: Cast, do: Callable[[Actor, Proposal, datetime], No
     with stage.app.app_context():
         officer = _story(stage).as_("officer")
         for one in cast:
-            with act() as now:
+            with begin_write() as now:
                 do(officer, proposals.by_code(one.code), now)
         db.session.remove()
 

@@ -14,13 +14,13 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting import hooks
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 
 def void(story: Story, ground: str = "channel") -> None:
     """Moved and carried."""
-    with act() as now:
+    with begin_write() as now:
         result_actions.ask_void(story.actor("council01"), story.round, ground, "有问题。", now)
         hooks.void_decided(story.round.id, "carry", story.actor("moderator"), now)
 
@@ -38,7 +38,7 @@ def adopted(story: Story, ballots: list[list[str]]) -> Notice:
 def object_to(story: Story, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
     """Against one proposal, or else the procedure."""
     said = objections.Said(proposals.by_code(code).ref if code else None, "不合规定")
-    with act() as now:
+    with begin_write() as now:
         return objections.file_objection(story.actor(who), notice, said, now)
 
 
@@ -51,14 +51,14 @@ def take_up_last(story: Story, made: Objection) -> None:
     """In the last hour, so that it stays open for long."""
     assert made.due_at is not None
     story.to(made.due_at - timedelta(hours=1))
-    with act() as now:
+    with begin_write() as now:
         deciding.acknowledge(_handler(story, made), made, now)
 
 
 def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
     """Taken up if it is not yet, and upheld; the clock has not run."""
     by = _handler(story, made)
-    with act() as now:
+    with begin_write() as now:
         if made.state == "received":
             deciding.acknowledge(by, made, now)
         deciding.decide(by, made, outcome, "属实。", now)
@@ -66,7 +66,7 @@ def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
 
 def approve(story: Story, code: str) -> None:
     """The sub-district approves a winner."""
-    with act() as now:
+    with begin_write() as now:
         ruling = decision_actions.Ruling(True, "街办〔2026〕1号", now.date(), "同意")
         decision_actions.decide(story.actor("officer"), proposals.by_code(code), ruling, now)
     story.to(story.clock.now())

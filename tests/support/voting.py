@@ -32,8 +32,8 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 CONDITIONS = ("risk", "legality", "consent", "maintainer")
@@ -88,7 +88,7 @@ class Story:
             "voting": (start + timedelta(days=20), start + timedelta(days=40)),
             "executing": (start + timedelta(days=50), None),
         }
-        with act() as now:
+        with begin_write() as now:
             cycle = cycles.plan(
                 self.actor("moderator"), self.founded.place(), self.year, self.pack, dates, now
             )
@@ -105,7 +105,7 @@ class Story:
     def propose(self, title: str, yuan: int, who: str = "resident01") -> Proposal:
         """A proposal whose D1 is posted."""
         cycle, author = self.cycle, self.actor(who)
-        with act() as now:
+        with begin_write() as now:
             number = (db.session.scalar(select(func.max(Proposal.number))) or 0) + 1
             subject = journal.new_subject(
                 "proposal", f"FT-LH-{self.year}-{number:03d}", cycle.place_id, cycle.path, cycle.id
@@ -144,7 +144,7 @@ class Story:
                 )
             )
             for step in ("submit", "second", "screen_in"):
-                journal.move(proposal, MACHINE, step, by=author, at=now)
+                journal.apply_transition(proposal, MACHINE, step, by=author, at=now)
         return proposal
 
     @kept
@@ -152,19 +152,19 @@ class Story:
         """Post D1, wait for its gate, begin."""
         self.disclose("D1", proposals)
         self.wait_for("D1", proposals)
-        with act() as now:
+        with begin_write() as now:
             for proposal in proposals:
                 if proposal.state == "screened_in":
-                    journal.move(proposal, MACHINE, "begin", by=CLOCK_ACTOR, at=now)
+                    journal.apply_transition(proposal, MACHINE, "begin", by=CLOCK_ACTOR, at=now)
 
     @kept
     def advance(self, proposals: Mapping[str, int], conditions: Sequence[str] = CONDITIONS) -> list[Proposal]:
         """Propose, deliberate, advance and post D2; P10's conditions met."""
         made = [self.propose(title, yuan) for title, yuan in proposals.items()]
         self.deliberate(made)
-        with act() as now:
+        with begin_write() as now:
             for proposal in made:
-                journal.move(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+                journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
             self.meet(made, conditions, now)
         self.disclose("D2", made)
         return made
@@ -173,9 +173,9 @@ class Story:
     def disclose(self, kind: str, proposals: Sequence[Proposal]) -> Notice:
         """Post a notice about proposals."""
         refs = [p.ref for p in proposals]
-        with act() as now:
+        with begin_write() as now:
             return notice_actions.post_notice(
-                CLOCK_ACTOR, kind, self.cycle.subject, refs, say("公开"), now, facts={}
+                CLOCK_ACTOR, kind, self.cycle.subject, refs, build_message("公开"), now, facts={}
             )
 
     def wait_for(self, kind: str, proposals: Sequence[Proposal]) -> None:
@@ -220,7 +220,7 @@ class Story:
     def cast(self, login: str, *codes: str) -> None:
         """One ballot."""
         by, round_ = self.actor(login), self.round
-        with act(shared=True) as now:
+        with begin_write(shared=True) as now:
             actions.cast(by, round_, Ballot(tuple(codes)), "", now)
 
     @kept
@@ -240,7 +240,7 @@ class Story:
         """The council's motion is carried; D3 follows by the clock."""
         from micro_projects.voting.hooks import result_decided
 
-        with act() as now:
+        with begin_write() as now:
             result_decided(self.round.id, "carry", self.actor("moderator"), now)
         self.to(self.clock.now())
         return self.round

@@ -15,8 +15,8 @@ from micro_projects.tables.workbook import pasted
 
 
 def why(kind, cell: str) -> str:
-    with pytest.raises(kinds.Wrong) as wrong:
-        kind.read(cell, kinds.Written(""))
+    with pytest.raises(kinds.CellError) as wrong:
+        kind.read(cell, kinds.ColumnFormat(""))
     return wrong.value.why
 
 
@@ -61,7 +61,7 @@ def test_several_days_are_not_the_first_of_them(cell):
     "behind", [" 09:00", "T09:00:00.250-05:00", " 星期日", " （周四）", " 10.15.30", " 到期"]
 )
 def test_a_time_or_a_weekday_may_follow_a_day(behind):
-    assert kinds.DAY.read(f"2026-10-01{behind}", kinds.Written("")) == date(2026, 10, 1)
+    assert kinds.DAY.read(f"2026-10-01{behind}", kinds.ColumnFormat("")) == date(2026, 10, 1)
 
 
 @pytest.mark.parametrize(
@@ -192,7 +192,7 @@ def test_a_power_or_a_footnote_is_no_further_digit(cell):
 
 
 def test_a_circled_number_joins_no_door_and_no_day():
-    doors = [kinds.HOUSEHOLD.read(cell, kinds.Written("")) for cell in ("１２①", "①栋１０１")]
+    doors = [kinds.HOUSEHOLD.read(cell, kinds.ColumnFormat("")) for cell in ("１２①", "①栋１０１")]
     assert doors == ["12①", "1栋101"]
     assert why(kinds.DAY, "2026-03-1②") == kinds.NOT_DAY
 

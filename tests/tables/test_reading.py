@@ -222,7 +222,7 @@ def test_pasted_rows():
     ],
 )
 def test_cells_by_kind(kind, cell, value):
-    assert kind.read(cell, kinds.Written("")) == value
+    assert kind.read(cell, kinds.ColumnFormat("")) == value
 
 
 @pytest.mark.parametrize(
@@ -249,8 +249,8 @@ def test_cells_by_kind(kind, cell, value):
     ],
 )
 def test_what_a_spreadsheet_spoilt_is_named(kind, cell, why):
-    with pytest.raises(kinds.Wrong) as wrong:
-        kind.read(cell, kinds.Written(""))
+    with pytest.raises(kinds.CellError) as wrong:
+        kind.read(cell, kinds.ColumnFormat(""))
     assert wrong.value.why == why
 
 

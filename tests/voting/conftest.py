@@ -11,7 +11,7 @@ from flask import Flask
 from micro_projects.community.people.actions import hash_password
 from micro_projects.demo.founding import Founded, found
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 from support.voting import Story
 
@@ -26,7 +26,7 @@ def story(inside: Flask, clock: ManualClock) -> Story:
 
 @kept
 def _founded() -> Founded:
-    with act() as now:
+    with begin_write() as now:
         return found(now, hash_password(PASSWORD))
 
 

@@ -14,7 +14,7 @@ from micro_projects.voting import hooks
 from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as groups
 from micro_projects.voting.results import actions as results
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.voting import Story
 
@@ -25,7 +25,7 @@ CYCLE, FIRST = "/c/FT-LH/2026", "/rounds/FT-LH-2026-R1"
 
 def refuse(story: Story, code: str, who: str) -> None:
     decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
-    with act() as now:
+    with begin_write() as now:
         ruling = decision_actions.Ruling(False, "〔2026〕2号", now.date(), "权属", ground="title")
         decide(story.actor(who), proposals.by_code(code), ruling, now)
 
@@ -43,7 +43,7 @@ def five_thousand_left(story: Story, third: int = 15_000, *, with_district: bool
     voids.approve(story, a)
     if with_district:
         refuse(story, b, "officer")
-        with act() as now:
+        with begin_write() as now:
             decision_actions.asked(proposals.by_code(b).id, True, story.actor("moderator"), now)
     else:
         voids.approve(story, b)
@@ -139,7 +139,7 @@ def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees)
 def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
     story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
     a, b, c = (one.code for one in story.advance({"花园凉亭": 85_000, "花园座椅": 3_000, "健身角": 15_000}))
-    with act() as now:
+    with begin_write() as now:
         groups.make(story.actor("moderator"), story.cycle, "同一个花园", [a, b], now)
     story.freeze()
     notice = voids.adopted(story, [[a]] * 17)
@@ -160,7 +160,7 @@ def test_a_motion_to_void_and_the_log_promise_what_is_repeated(
     story.advance({"长者饭堂": 60_000})
     story.freeze()
     assert again in sees("council01", FIRST)
-    with act() as now:
+    with begin_write() as now:
         results.ask_void(story.actor("council01"), story.round, "list", "费用不符。", now)
         [due] = hooks.voids_due(story.round.place_id, now)
         assert again in repr(due)

@@ -9,7 +9,7 @@ import pytest
 
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points.rules import Where
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.statements import counted
 from support.voting import Story
@@ -25,7 +25,7 @@ def located(story: Story) -> Story:
     """One project with a point, one with a grid only, one nowhere; the round is open."""
     story.open_cycle()
     point, grid, _nowhere = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
-    with act() as now:
+    with begin_write() as now:
         worker = story.actor("worker1")
         point_actions.set_point(worker, point, Where((114_503_000, 21_906_500)), now)
         point_actions.set_point(worker, grid, Where(grid="FT-LH-G3"), now)

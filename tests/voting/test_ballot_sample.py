@@ -22,7 +22,7 @@ from micro_projects.voting.rounds import households
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples.models import MarkSample
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers, voids
 from support.terms import takes_office
 from support.voting import Story
@@ -40,12 +40,12 @@ def closed(voting: Story) -> Story:
 
 def drawn(story: Story, size: int) -> MarkSample:
     """A sample whose lot was drawn."""
-    with act() as now:
+    with begin_write() as now:
         sample = sample_actions.draw(story.actor("auditor"), story.round, size, now)
     lot = db.session.get_one(Lot, sample.lot_id)
     story.to(lot.number_due_at)
     for login in ("moderator", "affairs"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(story.actor(login), db.session.get_one(Lot, sample.lot_id), "4711", now)
     return sample
 
@@ -91,18 +91,18 @@ def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story
     logins = {closed.actor(f"resident{n:02d}").id: f"resident{n:02d}" for n in range(1, 24)}
     first, second = logins[people[0]], logins[people[1]]
     outside = next(login for person, login in logins.items() if person not in people)
-    with act() as now:
+    with begin_write() as now:
         sample_actions.answer(closed.actor(first), closed.round, "yes", now)
-    with pytest.raises(Refused, match="mark_answered"), act() as now:
+    with pytest.raises(Refused, match="mark_answered"), begin_write() as now:
         sample_actions.answer(closed.actor(first), closed.round, "no", now)
-    with pytest.raises(Refused, match="not_asked"), act() as now:
+    with pytest.raises(Refused, match="not_asked"), begin_write() as now:
         sample_actions.answer(closed.actor(outside), closed.round, "yes", now)
-    with pytest.raises(Refused, match="unknown_mark_answer"), act() as now:
+    with pytest.raises(Refused, match="unknown_mark_answer"), begin_write() as now:
         sample_actions.answer(closed.actor(second), closed.round, "unreached", now)
     auditor = closed.actor("auditor")
-    with pytest.raises(Refused, match="marks_not_all_asked"), act() as now:
+    with pytest.raises(Refused, match="marks_not_all_asked"), begin_write() as now:
         sample_actions.report(auditor, closed.round, sample.number, now)
-    with act() as now:
+    with begin_write() as now:
         sample_actions.answer(closed.actor(second), closed.round, "no", now)
         left = [row.rank for row in sample_queries.asked(sample.id) if row.answer is None]
         for rank in left:
@@ -119,27 +119,27 @@ def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story
     rows = db.session.scalars(select(JournalEntry.facts).where(JournalEntry.act == "sample.answer")).all()
     assert rows
     assert not any("yes" in row or '"no"' in row for row in rows)
-    with pytest.raises(Refused, match="sample_reported"), act() as now:
+    with pytest.raises(Refused, match="sample_reported"), begin_write() as now:
         sample_actions.report(auditor, closed.round, sample.number, now)
 
 
 def test_nobody_but_an_auditor_draws_and_nothing_while_people_vote(voting: Story) -> None:
     voting.cast("resident01", voting.codes[0])
-    with pytest.raises(Refused, match="marks_still_change"), act() as now:
+    with pytest.raises(Refused, match="marks_still_change"), begin_write() as now:
         sample_actions.draw(voting.actor("auditor"), voting.round, 1, now)
     voting.cast_many([[voting.codes[0]]] * 16, first=2)
     voting.close()
     for login in ("moderator", "affairs", "admin", "resident01"):
-        with pytest.raises(Refused, match="not_allowed"), act() as now:
+        with pytest.raises(Refused, match="not_allowed"), begin_write() as now:
             sample_actions.draw(voting.actor(login), voting.round, 1, now)
     for size in (0, 18):
-        with pytest.raises(Refused, match="sample_size"), act() as now:
+        with pytest.raises(Refused, match="sample_size"), begin_write() as now:
             sample_actions.draw(voting.actor("auditor"), voting.round, size, now)
 
 
 def test_the_database_keeps_a_sample_as_drawn(closed: Story) -> None:
     sample = drawn(closed, 2)
-    with act() as now:
+    with begin_write() as now:
         sample_actions.record(closed.actor("auditor"), closed.round, sample.number, 1, "yes", now)
     insert = "INSERT INTO mark_asked (sample_id, rank, entry_id) SELECT sample_id, 3, {entry} FROM mark_asked WHERE rank = 1"
     other = "(SELECT member_id FROM lot_place WHERE rank = 5)"
@@ -168,7 +168,7 @@ def test_pages_show_figures_to_all_and_the_drawn_to_the_auditor_only(
     assert "还没有抽签" in client.get(f"{address}/1").get_data(as_text=True)
     closed.to(db.session.get_one(Lot, sample.lot_id).number_due_at)
     for login in ("moderator", "affairs"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(closed.actor(login), db.session.get_one(Lot, sample.lot_id), "4711", now)
     sign_in("auditor")  # the session is a day old
     for rank, given in ((1, "yes"), (2, "no"), (3, "unreached")):
@@ -203,7 +203,7 @@ def test_one_answer_serves_every_sample_that_waits_for_it(closed: Story, client:
     samples = [drawn(closed, 20) for _ in range(3)]
     entry = closed.actor("resident01").roll_entry(closed.founded.community)
     rows = [next(row for row in sample_queries.asked(one.id) if row.entry_id == entry) for one in samples]
-    with act() as now:
+    with begin_write() as now:
         sample_actions.record(closed.actor("auditor"), closed.round, 3, rows[2].rank, "yes", now)
     sign_in("resident01")
     here = f"/rounds/{closed.round.code}/asked"

@@ -16,7 +16,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.actions import Sent, cast_all
 from micro_projects.web.group_commit import together, waiting
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import PATIENCE, at_once, codes
 from support.voting import Story
 
@@ -117,7 +117,7 @@ def test_who_is_answered_does_not_wait_for_those_who_came_later(voting: Story) -
 def test_a_ballot_counts_only_while_its_sign_in_holds(voting: Story, client, sign_in) -> None:
     def cast(login: str, **changed: Any) -> str:
         sign_in(login)
-        with act():
+        with begin_write():
             account = people.account(login)
             for name, value in changed.items():
                 setattr(account, name, value)

@@ -15,7 +15,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import PATIENCE
 from support.voting import Story
 
@@ -29,7 +29,7 @@ def refused(story: Story, login: str, *codes: str) -> str:
 
 
 def put(row: RollMark | SealedBallot) -> None:
-    with act():
+    with begin_write():
         db.session.add(row)
         db.session.flush()
 
@@ -85,7 +85,7 @@ def test_only_who_stood_on_the_roll_when_it_was_frozen(voting: Story) -> None:
     a = voting.codes[0]
     assert refused(voting, "neighbour01", a) == "not_voter"
     assert refused(voting, "officer", a) == "not_voter"
-    with act() as now:
+    with begin_write() as now:
         person = voting.actor("worker1")
         entry = RollEntry(
             code="late", place_id=voting.founded.community, person_id=person.id, household="", added_at=now
@@ -95,7 +95,7 @@ def test_only_who_stood_on_the_roll_when_it_was_frozen(voting: Story) -> None:
 
 
 def test_who_was_taken_off_the_roll_since_still_votes(voting: Story) -> None:
-    with act() as now:
+    with begin_write() as now:
         entry = db.session.get_one(RollEntry, voting.actor("resident01").rolls[0].entry_id)
         entry.removed_at = now
     assert not voting.actor("resident01").rolls
@@ -123,7 +123,7 @@ def test_the_database_itself_refuses(voting: Story) -> None:
         "UPDATE round_project SET cost = 1",
         "INSERT INTO cast_vote_record (round_id, id, content) SELECT id, 'x', '{}' FROM round",
     ):
-        with pytest.raises(IntegrityError, match="refused"), act():
+        with pytest.raises(IntegrityError, match="refused"), begin_write():
             db.session.execute(text(statement))
 
 
@@ -139,7 +139,7 @@ def test_casting_takes_few_statements(voting: Story) -> None:
     by, round_, codes = voting.actor("resident01"), voting.round, voting.codes
     said: list[str] = []
     event.listen(db.engine, "before_cursor_execute", lambda *a: said.append(a[2]))
-    with act(shared=True) as now:
+    with begin_write(shared=True) as now:
         actions.cast(by, round_, Ballot(tuple(codes[:1])), "", now)
     assert len(said) <= 8, said
 
@@ -154,7 +154,7 @@ def test_many_presses_at_once_make_one_ballot(voting: Story) -> None:
             try:
                 round_ = queries.round_or_404(code)
                 barrier.wait(PATIENCE)
-                with act(shared=True) as now:
+                with begin_write(shared=True) as now:
                     actions.cast(by, round_, Ballot((codes[n % 3],)), "", now)
             except Exception as fault:
                 faults.append(fault)

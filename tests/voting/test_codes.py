@@ -10,7 +10,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.voting import Story
 
@@ -22,8 +22,8 @@ def test_before_voting_opens_letters_are_printed_and_wait(
 ) -> None:
     entry = frozen.actor("resident01").roll_entry(frozen.founded.community)
     assert entry is not None
-    code = base32.drawn(18)
-    with act() as now:
+    code = base32.generate_code(18)
+    with begin_write() as now:
         code_actions.issue(frozen.actor("worker1"), frozen.round, {entry: code}, now)
     early = client.post("/vote", data={"code": code})
     assert (early.status_code, "投票还没有开始" in early.get_data(as_text=True)) == (409, True)

@@ -34,8 +34,8 @@ from micro_projects.voting.rounds import actions as round_actions
 from micro_projects.voting.rounds import keys, notifications, queries, roots, telling
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import last_minute, moment
-from micro_projects.web.i18n.messages import fill
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import format_message
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.voting import CONDITIONS, Story
 
@@ -69,10 +69,10 @@ def test_the_opinions_price_is_the_cost(story: Story) -> None:
     story.open_cycle()
     a, b = both = [story.propose("一", 10_000), story.propose("二", 20_000)]
     story.deliberate(both)
-    with act() as now:
+    with begin_write() as now:
         opine(story.actor("officer"), a, Money.yuan(12_345), now)
         for proposal in both:
-            journal.move(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+            journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         story.meet(both, CONDITIONS, now)
     story.disclose("D2", both)
     story.freeze()
@@ -84,7 +84,7 @@ def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
     story.open_cycle()
     story.advance({"齐备": 10_000, "缺同意": 20_000}, [c for c in CONDITIONS if c != "consent"])
     ready = db.session.scalars(select(Proposal).where(Proposal.title == "齐备")).one()
-    with act() as now:
+    with begin_write() as now:
         story.meet([ready], ["consent"], now)
     story.pass_days(20)
     assert not queries.of_cycle(story.cycle.id)
@@ -134,7 +134,7 @@ def test_too_few_extends_once_then_the_council_resolves(voting: Story, monkeypat
     assert queries.turnout(round_.id) == {"web": 4}
     due = hooks.proposals_due(round_.place_id, voting.clock.now())
     assert [d.code for d in due] == voting.codes
-    with act() as now:
+    with begin_write() as now:
         for item, choice in zip(due, ("carry", "lose", "carry"), strict=True):
             hooks.proposal_decided(item.subject.id, choice, voting.actor("moderator"), now)
     voting.to(voting.clock.now())
@@ -154,7 +154,7 @@ def test_a_ballot_replaced_after_the_roots_were_figured_is_in_them(voting: Story
     ahead = roots.figure(voting.round)
     voting.cast("resident03", voting.codes[1])
     voting.clock.move_to(voting.round.closes_at)
-    with act() as now:
+    with begin_write() as now:
         round_actions.close_round(CLOCK_ACTOR, voting.round, now, ahead)
     round_ = voting.round
     assert round_.state == "closed"
@@ -177,12 +177,12 @@ def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:
         assert ">居民投票<" not in shown
     due = hooks.proposals_due(story.round.place_id, story.clock.now())
     for item in due:
-        with act() as now:
+        with begin_write() as now:
             hooks.proposal_decided(item.subject.id, "carry", story.actor("moderator"), now)
     # 450,000 to decide over: the second no longer fits
     assert states() == {"一": "selected", "二": "not_funded", "三": "selected"}
     assert story.round.state == "adopted"
-    with pytest.raises(Refused, match="not_counted"), act() as now:
+    with pytest.raises(Refused, match="not_counted"), begin_write() as now:
         hooks.proposal_decided(due[0].subject.id, "carry", story.actor("moderator"), now)
 
 
@@ -214,7 +214,7 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
     story.to(lot.number_due_at)
     for login in ("moderator", "affairs"):
         by = story.actor(login)
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(by, queries.tie_lot(round_.id), "042", now)
     story.to(story.clock.now())
     round_ = story.round
@@ -230,13 +230,13 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
 
 def ask_void(story: Story) -> None:
     by, round_ = story.actor("council01"), story.round
-    with act() as now:
+    with begin_write() as now:
         result_actions.ask_void(by, round_, "channel", "网站在最后一天下午打不开。", now)
 
 
 def decide_void(story: Story, choice: str = "carry") -> None:
     by, round_ = story.actor("moderator"), story.round
-    with act() as now:
+    with begin_write() as now:
         hooks.void_decided(round_.id, choice, by, now)
 
 
@@ -277,7 +277,7 @@ def test_a_voided_round_is_held_again(voting: Story) -> None:
         decide_void(voting)
     assert refused.value.refusal.code == "needs_consent"
     by, request = voting.actor("district"), queries.open_void_request(voting.round.id)
-    with act() as now:
+    with begin_write() as now:
         result_actions.consent_void(by, voting.round, request, now)
     decide_void(voting)
     assert voting.round.state == "void"
@@ -342,7 +342,7 @@ def test_an_adopted_result_is_not_voided_by_a_motion_that_still_waited(voting: S
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     ask_void(voting)
-    with act() as now:
+    with begin_write() as now:
         hooks.result_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     assert voting.round.state == "adopted"
     with pytest.raises(Refused) as refused:
@@ -355,11 +355,11 @@ def test_an_adopted_result_is_not_voided_by_a_motion_that_still_waited(voting: S
 
 def test_only_a_procedural_ground(voting: Story) -> None:
     by, round_ = voting.actor("council01"), voting.round
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         result_actions.ask_void(by, round_, "dislike", "结果不好。", now)
     assert refused.value.refusal.code == "unknown_ground"
     by = voting.actor("officer")
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         result_actions.ask_void(by, round_, "roll", "名册有误。", now)
     assert refused.value.refusal.code == "not_allowed"
 
@@ -372,7 +372,7 @@ def test_an_objection_of_procedure_against_d3_voids_the_round(voting: Story) -> 
     assert notice is not None
     proposal = db.session.scalars(select(Proposal).where(Proposal.state == "selected")).one()
     by = voting.actor("officer")
-    with act() as now:
+    with begin_write() as now:
         for kind, id_ in (("round", voting.round.id), ("proposal", proposal.id)):  # each of its subjects
             calls("objection_upheld", kind, id_, notice, "procedure", by, now)
     first = queries.round_or_404("FT-LH-2026-R1")
@@ -385,7 +385,7 @@ def test_a_wrong_fact_in_d3_is_corrected_in_a_supplement(voting: Story) -> None:
     voting.close()
     voting.adopt()
     notice, by = queries.notice_of(voting.round.id), voting.actor("officer")
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "round", voting.round.id, notice, "fact", by, now)
     newest = queries.notice_of(voting.round.id)
     assert newest is not None
@@ -395,7 +395,7 @@ def test_a_wrong_fact_in_d3_is_corrected_in_a_supplement(voting: Story) -> None:
 def test_losing_the_motion_to_adopt_changes_nothing(voting: Story) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
-    with act() as now:
+    with begin_write() as now:
         hooks.result_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     assert voting.round.state == "counted"
     assert [d.code for d in hooks.results_due(voting.round.place_id, voting.clock.now())] == ["FT-LH-2026-R1"]
@@ -455,14 +455,14 @@ def test_a_back_up_reopens_no_vote_whose_key_is_gone(voting: Story) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     keys.destroy(voting.round.code)  # it was counted after the back-up was made
     outages.down(voting.clock, first + timedelta(days=5))
-    with act() as now:
+    with begin_write() as now:
         round_actions.close_round(CLOCK_ACTOR, voting.round, now)
     assert (voting.round.state, voting.round.closes_at) == ("closed", first)
 
 
 def test_a_vote_is_said_to_open_on_its_first_day(frozen: Story) -> None:
     [entry] = [one for one in notices.entries_of(frozen.round.ref) if one.kind == "round.frozen"]
-    said = fill(entry.sentence, json.loads(entry.sentence_facts), "zh")
+    said = format_message(entry.sentence, json.loads(entry.sentence_facts), "zh")
     assert f"从{moment(frozen.round.opens_at, lang='zh')}投到" in said
 
 

@@ -23,7 +23,7 @@ from micro_projects.voting import checks, jobs
 from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import actions, enrolment, queries
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.client import Client
 from support.statements import counted
@@ -45,7 +45,7 @@ def noted(story: Story, unit: str) -> Roll:
     story.open_cycle(unit=unit, channels="web paper booth letter_code")
     story.advance({"长者饭堂": 60_000})
     here = RollEntry.place_id == story.cycle.place_id
-    with act() as now:
+    with begin_write() as now:
         db.session.execute(update(RollEntry).where(here, RollEntry.id % 7 == 0).values(household=""))
         db.session.execute(update(RollEntry).where(here, RollEntry.id % 50 == 1).values(household="各处都有"))
         db.session.execute(update(RollEntry).where(here, RollEntry.id % 90 == 1).values(removed_at=now))
@@ -76,7 +76,7 @@ def test_the_roll_is_that_of_the_freezing_whatever_changes_meanwhile(story: Stor
     """After each act the process may be lost: doctor finds nothing."""
     roll, steps = noted(story, unit), [0]
     assert written() == (set(), {})
-    with act() as now:
+    with begin_write() as now:
         db.session.execute(update(RollEntry).where(RollEntry.id % 3 == 0).values(removed_at=now))
         db.session.execute(update(RollEntry).values(household="一家"))
 
@@ -115,9 +115,9 @@ def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story,
     ahead, place = job.ahead(due), story.founded.place()
     entries = [*db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id))]
     if leaves:
-        with act() as now:
+        with begin_write() as now:
             remove_from_roll(story.actor("worker1"), place, entries.pop(), "迁出", now)
-    with act() as now, counted() as asked:
+    with begin_write() as now, counted() as asked:
         job.run(due, now, ahead)
     assert sum("WHERE roll_entry.place_id =" in one for one in asked) == leaves
     tick(story.app)
@@ -134,7 +134,7 @@ def test_the_clock_freezes_what_it_read_before_the_act(story: Story) -> None:
 
 def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Callable[[str], None]) -> None:
     noted(story, "resident")
-    with act():
+    with begin_write():
         enrolment.write_some(story.round)
     sign_in("worker1")
     letters = f"/rounds/{story.round.code}/letters"
@@ -151,22 +151,22 @@ def test_a_round_takes_no_step_before_its_roll_is_whole(story: Story, step: str)
         ("round_enrolled", f"UPDATE round SET state = '{step}'"),
         ("round_enrolment_fixed", "UPDATE round_enrolment SET entries = '1'"),
     ):
-        with pytest.raises(DBAPIError, match=guard), act():
+        with pytest.raises(DBAPIError, match=guard), begin_write():
             db.session.execute(text(statement))
     story.clock.move_to(story.round.opens_at)
-    with act() as now:
+    with begin_write() as now:
         if step == "open":
             actions.open_round(CLOCK_ACTOR, story.round, now)
         else:
             results.void(story.actor("moderator"), story.round, "roll", now)
     assert written() == roll
-    with pytest.raises(DBAPIError, match="round_enrolment_frozen"), act():
+    with pytest.raises(DBAPIError, match="round_enrolment_frozen"), begin_write():
         db.session.add(RoundEnrolment(round_id=story.round.id, part=9, entries="1"))
 
 
 def test_going_back_a_release_writes_what_waits(story: Story) -> None:
     roll = noted(story, "household")
-    with act():
+    with begin_write():
         enrolment.write_some(story.round)
     db.session.rollback()
     ballot.stamp(db.engine.url.render_as_string(hide_password=False))
@@ -176,8 +176,8 @@ def test_going_back_a_release_writes_what_waits(story: Story) -> None:
 
 def test_what_is_written_in_bulk_fails_as_any_statement_does(story: Story) -> None:
     """So that a server which is lost meanwhile is told to people as one."""
-    with pytest.raises(IntegrityError), act():
-        bulk.put(RoundVoter, "round_id entry_id", [(10**6, 10**6)])
+    with pytest.raises(IntegrityError), begin_write():
+        bulk.insert_rows(RoundVoter, "round_id entry_id", [(10**6, 10**6)])
 
 
 def test_the_lines_of_a_ballot_are_written_together(story: Story) -> None:

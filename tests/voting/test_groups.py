@@ -16,7 +16,7 @@ from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.voting import Story
 
@@ -36,7 +36,7 @@ def codes_of(story: Story) -> list[str]:
 
 
 def make(story: Story, *codes: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一个花园", codes, now)
 
 
@@ -78,10 +78,10 @@ def test_what_a_group_may_be(four: Story) -> None:
     assert refused(four, a, "FT-LH-2020-001") == "group_not_listed"
     make(four, a, b)
     assert refused(four, b, c) == "group_not_listed"
-    with act() as now:
+    with begin_write() as now:
         group = group_queries.group_or_404(four.cycle.id, 1)
         group_actions.end(four.actor("moderator"), four.cycle, group, now)
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         group_actions.end(four.actor("moderator"), four.cycle, group, now)
     assert caught.value.refusal.code == "group_ended"
     make(four, b, c)
@@ -110,7 +110,7 @@ def test_nothing_changes_once_the_round_is_frozen(four: Story) -> None:
             "proposal p WHERE p.id NOT IN (SELECT proposal_id FROM exclusive_member) GROUP BY g.id",
         ),
     ):
-        with pytest.raises(IntegrityError, match=name), act():
+        with pytest.raises(IntegrityError, match=name), begin_write():
             db.session.execute(text(statement))
 
 
@@ -127,7 +127,7 @@ def test_the_rows_stay_and_say_the_same(four: Story) -> None:
             "INSERT INTO exclusive_member (group_id, proposal_id) SELECT group_id, proposal_id FROM exclusive_member",
         ),
     ):
-        with pytest.raises(IntegrityError, match=name), act():
+        with pytest.raises(IntegrityError, match=name), begin_write():
             db.session.execute(text(statement))
 
 
@@ -157,7 +157,7 @@ def test_the_council_funds_one_of_a_group_too(story: Story) -> None:
     story.advance({"花园加座椅": 60_000, "花园加凉亭": 45_000})
     make(story, *codes_of(story))
     story.freeze()
-    with act() as now:
+    with begin_write() as now:
         for line in queries.projects(story.round.id):
             assert line.proposal_id is not None
             result_actions.resolve_one(story.actor("moderator"), line.proposal_id, True, now)

@@ -16,7 +16,7 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import deferring, page_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.machine import MACHINE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import VISITOR, counted
 
 pytestmark = pytest.mark.integration
@@ -25,7 +25,7 @@ pytestmark = pytest.mark.integration
 def object_to(story, proposal, kind, who="resident20"):
     """Somebody objects to a proposal's notice; the objection's code."""
     notice = notices.newest(proposal.id, kind)[0]
-    with act() as now:
+    with begin_write() as now:
         said = Said(proposal.ref, "没有征求三号楼的意见。")
         return file_objection(story.actor(who), notice, said, now).code
 
@@ -81,12 +81,12 @@ def test_each_one_left_off_tells_its_own_reason_within_the_statements_of_any_pag
 def test_the_reason_goes_by_the_newest_d2_since_the_last_vote_as_it_stood_then(story):
     def step(name, *those):
         story.to(story.clock.now() + timedelta(minutes=1))
-        with act() as now:
+        with begin_write() as now:
             for one in those:
-                journal.move(one, MACHINE, name, by=CLOCK_ACTOR, at=now)
+                journal.apply_transition(one, MACHINE, name, by=CLOCK_ACTOR, at=now)
 
     def reasons():
-        return [deferring.why(page_queries.sheet(one.code)).msgid for one in every]
+        return [deferring.why(page_queries.load_proposal_page(one.code)).msgid for one in every]
 
     story.open_cycle()
     every = story.advance({"晾衣架": 20_000, "长者饭堂": 60_000, "夜间照明": 45_000}, ("risk",))

@@ -26,7 +26,7 @@ from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.results import receipt_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.client import Client
 from support.voting import Story
@@ -57,8 +57,8 @@ def code_of(story: Story, login: str) -> str:
 def by_letter(story: Story, login: str, *choices: str) -> None:
     """A letter printed for them at the counter, and its code used."""
     to = code_queries.recipient(story.round.id, code_of(story, login))
-    code = base32.drawn(LETTER_LENGTH)
-    with act() as now:
+    code = base32.generate_code(LETTER_LENGTH)
+    with begin_write() as now:
         code_actions.issue(story.actor("worker1"), story.round, {to.entry_id: code}, now, again=True)
     letter = code_queries.typed(code)
     assert letter is not None
@@ -68,7 +68,7 @@ def by_letter(story: Story, login: str, *choices: str) -> None:
 def at_booth(story: Story, login: str, *choices: str) -> None:
     """Checked in with their document, and voted on the tablet."""
     worker, now = story.actor("worker1"), story.clock.now()
-    with act() as at:
+    with begin_write() as at:
         closes = story.round.closes_at
         shift = booth_actions.open_shift(worker, story.round, "南门岗亭旁", now, closes, at)
         to = code_queries.recipient(story.round.id, code_of(story, login))
@@ -79,7 +79,7 @@ def at_booth(story: Story, login: str, *choices: str) -> None:
 
 
 def _by_code(story: Story, proof: Proof, choices: tuple[str, ...]) -> None:
-    with act(shared=True) as now:
+    with begin_write(shared=True) as now:
         code_actions.cast_by_code(VISITOR, proof, story.round, Ballot(choices), "", now)
 
 
@@ -123,17 +123,17 @@ def test_paper_handed_in_by_one_is_the_ballot_of_all(voting: Story) -> None:
 def test_who_shares_a_ballot_is_frozen_with_the_roll(voting: Story) -> None:
     """Moving to another household while the vote runs gives nobody a second ballot."""
     voting.cast("resident01", voting.codes[0])
-    with act():
+    with begin_write():
         other = papers.entry_of(voting, "resident03").household
         mine = papers.entry_of(voting, "resident02").id
         db.session.execute(update(RollEntry).where(RollEntry.id == mine).values(household=other))
     voting.cast("resident02", voting.codes[1])
     voting.cast("resident03", voting.codes[1])
     assert turnout(voting) == {"web": 2}
-    with pytest.raises(DatabaseError, match="round_member_fixed"), act():
+    with pytest.raises(DatabaseError, match="round_member_fixed"), begin_write():
         db.session.execute(text("UPDATE round_member SET voter_id = entry_id"))
     late = "INSERT INTO round_member SELECT round_id, entry_id + 1000, voter_id FROM round_member"
-    with pytest.raises(DatabaseError, match="round_member_frozen"), act():
+    with pytest.raises(DatabaseError, match="round_member_frozen"), begin_write():
         db.session.execute(text(late))
 
 
@@ -144,7 +144,7 @@ def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> 
     grid = code_queries.areas(round_id)[0].grid_id
     home = code_queries.to_print(round_id, grid, 200)[-1]
     lives = select(RollEntry).filter_by(place_id=place.id, household=home.household).order_by(RollEntry.id)
-    with voting.app.test_request_context(), act() as now:
+    with voting.app.test_request_context(), begin_write() as now:
         both = db.session.scalars(lives).all()
         stays = (home.entry_id, both[1 - who].person_id, home.household)
         if moves:
@@ -154,8 +154,10 @@ def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> 
         else:
             roll_actions.remove_from_roll(worker, place, both[who], "迁出", now)
     assert stays in [one[:3] for one in code_queries.to_print(round_id, grid, 200)]
-    with act() as now:
-        run = code_actions.issue(worker, voting.round, {home.entry_id: base32.drawn(LETTER_LENGTH)}, now)
+    with begin_write() as now:
+        run = code_actions.issue(
+            worker, voting.round, {home.entry_id: base32.generate_code(LETTER_LENGTH)}, now
+        )
     assert [one[:3] for one in code_queries.of_run(run)] == [stays]
 
 
@@ -186,8 +188,8 @@ def test_pages_count_households(client: Client, voting: Story, sign_in: Callable
 def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting: Story) -> None:
     """The letter bears the name of who came to the counter, not of who stands first on the roll."""
     to = code_queries.recipient(voting.round.id, code_of(voting, "resident02"))
-    code = base32.drawn(LETTER_LENGTH)
-    with act() as now:
+    code = base32.generate_code(LETTER_LENGTH)
+    with begin_write() as now:
         code_actions.issue(voting.actor("worker1"), voting.round, {to.entry_id: code}, now, again=True)
     assert client.post("/vote", data={"code": code}).status_code == 303
     page = client.get("/vote/ballot").text
@@ -210,7 +212,7 @@ def test_a_ballot_of_another_of_the_household_is_not_taken_for_fraud(voting: Sto
 
 @pytest.mark.each_database
 def test_a_station_finds_a_household_however_it_is_written(voting: Story) -> None:
-    with act():
+    with begin_write():
         for login, household in (("resident01", "93栋0502"), ("resident03", "93栋1502")):
             papers.entry_of(voting, login).household = household
     code = code_of(voting, "resident01")

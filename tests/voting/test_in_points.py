@@ -10,7 +10,7 @@ import pytest
 
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
@@ -30,7 +30,7 @@ def adopted(story: Story, request) -> Story:
     for n in range(1, 16):
         chosen, points = ((first, second), (9, 1)) if n <= 12 else ((third, second), (6, 4))
         by, round_ = story.actor(f"resident{n:02d}"), story.round
-        with act(shared=True) as now:
+        with begin_write(shared=True) as now:
             actions.cast(by, round_, Ballot(chosen, points if request.param == "points" else ()), "", now)
     story.close()
     story.adopt()

@@ -26,7 +26,7 @@ from micro_projects.voting.codes.rules import LETTER_LENGTH, Proof
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.rounds import casting, casting_queries, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import Story
 
@@ -46,7 +46,7 @@ def joined(story: Story, *logins: str) -> str:
 def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: str) -> None:
     kept, double = voting.actor("finance").id, voting.actor("resident40").id
     voter = casting_queries.voter_of(voting.round.id, double)
-    with act() as now:
+    with begin_write() as now:
         if since == "kept was put on the roll":
             enrol(voting.round.place_id, None, kept, "9-901", now)
         elif since == "double was taken off":
@@ -62,8 +62,8 @@ def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: 
 
 
 def letter(story: Story, voter: int) -> str:
-    code = base32.drawn(LETTER_LENGTH)
-    with act() as now:
+    code = base32.generate_code(LETTER_LENGTH)
+    with begin_write() as now:
         code_actions.issue(story.actor("worker1"), story.round, {voter: code}, now)
     return code
 
@@ -71,7 +71,7 @@ def letter(story: Story, voter: int) -> str:
 def voted_by_letter(story: Story, login: str) -> None:
     code = letter(story, casting_queries.voter_of(story.round.id, story.actor(login).id))
     proof, ballot = Proof("letter_code", code_queries.typed(code).id), Ballot((story.codes[0],))
-    with act(shared=True) as now:
+    with begin_write(shared=True) as now:
         code_actions.cast_by_code(code_actions.VISITOR, proof, story.round, ballot, "", now)
 
 
@@ -93,7 +93,7 @@ def test_who_was_frozen_twice_keeps_their_own_place_and_no_other(story: Story) -
     assert casting_queries.voter_of(round_.id, voting.actor("resident01").id) == own
     with pytest.raises(Refused, match="code_of_double"):
         typing.letter(code, "127.0.0.1")
-    with pytest.raises(Refused, match="not_voter"), act() as now:
+    with pytest.raises(Refused, match="not_voter"), begin_write() as now:
         casting.hand_in(round_, second, now)
     assert code_queries.voters(round_.id, code=double.code) == []
     assert [one.voter for one in sheet_queries.find_voters(round_, double.code)] == [False]
@@ -108,7 +108,7 @@ def test_the_one_that_has_voted_is_kept_and_a_ballot_once_cast_stays(story: Stor
     for login in ("resident40", "resident38", "resident37"):
         voted_by_letter(voting, login)
     kept, double = (db.session.get_one(Person, voting.actor(one).id) for one in ("resident39", "resident40"))
-    with pytest.raises(Refused, match="double_has_acted"), act() as now:
+    with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:
         join(CLOCK_ACTOR, kept, double, now)
     assert "twice" not in joined(voting, "resident40", "resident39")
     assert f"twice on the frozen roll of {voting.round.code}" in joined(voting, "resident38", "resident37")
@@ -124,7 +124,7 @@ def test_the_doubles_household_keeps_its_ballot(story: Story) -> None:
 
 def test_no_reason_that_a_worker_types_ends_a_vote(voting: Story) -> None:
     entry = papers.entry_of(voting, "resident40")
-    with act() as now:
+    with begin_write() as now:
         place = db.session.get_one(Place, entry.place_id)
         remove_from_roll(voting.actor("worker1"), place, entry, VOTE_JOINED, now)
     assert casting_queries.voter_of(voting.round.id, entry.person_id) == entry.id
@@ -134,7 +134,7 @@ def test_joined_back_the_other_way_round_it_is_one_vote_still(voting: Story) -> 
     one, other = (db.session.get_one(Person, voting.actor(who).id) for who in ("resident39", "resident40"))
     voter = casting_queries.voter_of(voting.round.id, one.id)
     for kept, double in ((one, other), (other, one)):
-        with act() as now:
+        with begin_write() as now:
             join(CLOCK_ACTOR, kept, double, now)
     assert [casting_queries.voter_of(voting.round.id, who.id) for who in (one, other)] == [None, voter]
     assert list(checks.one_ballot()) == []

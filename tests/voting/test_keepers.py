@@ -28,7 +28,7 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.keepers import LOGINS, confirm, frozen, opened, take
 from support.papers import entry_of, handed_in, leave_office
 from support.voting import Story
@@ -37,7 +37,7 @@ pytestmark = pytest.mark.integration
 
 
 def give_back(story: Story, login: str, typed: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         keeper_actions.give_back(story.actor(login), story.round, typed, now)
 
 
@@ -114,7 +114,7 @@ def test_the_round_opens_only_once_three_have_their_share_on_paper_and_the_serve
     third = take(kept, "auditor")
     kept.to(kept.round.opens_at + timedelta(hours=1))
     assert kept.round.state == "frozen"
-    assert round_keys.is_kept(code)
+    assert round_keys.has_private_key(code)
     with pytest.raises(DBAPIError, match="round_keepers"), db.engine.begin() as plain:
         plain.execute(text("UPDATE round SET state = 'open' WHERE id = :id"), {"id": kept.round.id})
     confirm(kept, "auditor", third)
@@ -161,7 +161,7 @@ def test_letters_ballots_and_booths_follow_the_closing_that_late_keepers_put_off
         assert made.mimetype == "application/pdf"
         [page] = pypdfium2.PdfDocument(made.data)
         assert "".join(last_minute(closes).split()) in "".join(page.get_textpage().get_text_range().split())
-    with act() as now:
+    with begin_write() as now:
         booth_actions.open_shift(kept.actor("worker1"), kept.round, "南门", now, closes, now)
     for page in (client.get(here).text, client.get(f"{here}/booths").text):
         assert ("尚未开放<" in page, "正在开放" in page) == (True, False)
@@ -180,7 +180,7 @@ def test_each_keeper_has_one_share_and_only_their_own(kept: Story) -> None:
     for login in ("resident01", "officer", "admin"):
         with refused("not_allowed"):
             take(kept, "affairs", login)
-    with act() as now:  # whoever has one share cannot have another through a second role
+    with begin_write() as now:  # whoever has one share cannot have another through a second role
         place, whom = kept.founded.place(), kept.actor("moderator").id
         give_role(kept.actor("admin"), place, whom, "affairs", now.date(), None, now)
     with refused("one_share"):
@@ -189,9 +189,9 @@ def test_each_keeper_has_one_share_and_only_their_own(kept: Story) -> None:
     asked = [int(at) for at in mine.asked.split()]
     wrong = [str(share[at - 1] + 1) for at in asked]
     wrong[1] = str((share[asked[1] - 1] + 1) % 1024 + 1)
-    with refused("share_words_differ"), act() as now:
+    with refused("share_words_differ"), begin_write() as now:
         keeper_actions.confirm(kept.actor("moderator"), kept.round, wrong, now)
-    with refused("share_not_taken"), act() as now:
+    with refused("share_not_taken"), begin_write() as now:
         keeper_actions.confirm(kept.actor("auditor"), kept.round, wrong, now)
 
 
@@ -207,7 +207,7 @@ def test_while_paper_is_entered_keepers_read_that_the_key_waits_on_the_server(
     for seat in ("auditor", "moderator"):
         give_back(kept, seat, spelled(shares[seat]))
     kept.pass_days(1)
-    assert (kept.round.state, round_keys.is_kept(kept.round.code)) == ("entering", True)
+    assert (kept.round.state, round_keys.has_private_key(kept.round.code)) == ("entering", True)
     page = sees("moderator", f"/rounds/{kept.round.code}/key")
     assert ("钥匙留在服务器上" in page, "正在开票" in page, "马上开票" in page) == (True, False, False)
 
@@ -260,7 +260,7 @@ def test_late_keepers_are_named_by_seat_and_two_lost_shares_void_the_round(
     assert kept.round.state == "reconciled"
     late = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.keepers_late")).all()
     assert len(late) == 1
-    with act() as now:
+    with begin_write() as now:
         result_actions.ask_void(kept.actor("affairs"), kept.round, "key", "两份钥匙丢失。", now)
         result_actions.void_decided(kept.actor("moderator"), kept.round, True, now)
     round_ = kept.round
@@ -278,7 +278,7 @@ def test_ballots_of_a_round_voided_after_its_count_are_not_said_to_be_unopened(
     for seat in ("affairs", "auditor"):
         give_back(kept, seat, spelled(shares[seat]))
     kept.to(kept.clock.now())
-    with act() as now:
+    with begin_write() as now:
         result_actions.ask_void(kept.actor("affairs"), kept.round, "roll", "名册有错。", now)
         result_actions.void_decided(kept.actor("moderator"), kept.round, True, now)
     assert kept.round.state == "void"
@@ -338,7 +338,7 @@ def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: 
 def test_a_crash_between_the_third_confirmation_and_destroying_is_mended_by_the_clock(kept: Story) -> None:
     taken = {seat: take(kept, seat) for seat in LOGINS}
     for seat, share in taken.items():
-        with act() as now:
+        with begin_write() as now:
             mine = db.session.get_one(KeyShare, (kept.round.id, seat))
             typed = [str(share[int(at) - 1] + 1) for at in mine.asked.split()]
             keeper_actions.confirm(kept.actor(seat), kept.round, typed, now)
@@ -416,7 +416,7 @@ def test_where_too_few_voted_nobody_is_asked_for_a_share(kept: Story, shares: di
 
 def test_a_share_left_unconfirmed_goes_to_the_next_in_office(kept: Story, sees) -> None:  # type: ignore[no-untyped-def]
     def appoint(login: str, role: str) -> None:
-        with act() as now:
+        with begin_write() as now:
             give_role(
                 kept.actor("admin"), kept.founded.place(), kept.actor(login).id, role, now.date(), None, now
             )

@@ -10,7 +10,7 @@ import pytest
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers.words import words
 from micro_projects.web.formatting import last_minute, short_day
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.keepers import confirm, frozen, opened, take
 from support.papers import leave_office
@@ -62,6 +62,6 @@ def test_a_keeper_who_has_left_office_is_asked_until_the_share_is_back(story: St
     assert asked(seat) == 0
     story.close()
     assert [asked(login) for login in (seat, "affairs", "resident01")] == [1, 1, 0]
-    with act() as now:
+    with begin_write() as now:
         keeper_actions.give_back(story.actor(seat), story.round, " ".join(words(shares[seat])), now)
     assert asked(seat) == 0

@@ -6,7 +6,7 @@ import pytest
 
 from makers.cycles import opened
 from micro_projects.voting import hooks
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.voting import Story
 
@@ -28,7 +28,7 @@ def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> No
     story.open_cycle(resolve_by="council")
     one, _other = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
-    with act() as now:
+    with begin_write() as now:
         hooks.proposal_decided(one.id, "carry", story.actor("moderator"), now)
     voids.void(story)
     page = sees("resident02", f"/proposals/{one.code}")

@@ -23,11 +23,11 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.page_queries import sheet
+from micro_projects.proposals.proposal.page_queries import load_proposal_page
 from micro_projects.proposals.proposal.showing import first_sentence
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.statements import VISITOR, counted
 from support.voting import CONDITIONS, Story
@@ -36,8 +36,8 @@ pytestmark = pytest.mark.integration
 
 
 def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
-    with act() as now:
-        journal.move(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         story.meet([proposal], met, now)
     return story.disclose("D2", [proposal])
 
@@ -60,7 +60,7 @@ def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(st
     story.deliberate([late])
     page = sees("resident02", f"/proposals/{late.code}")
     assert (late.state, "下次会议再议" in page, "议事会不再议" in page) == ("deferred", False, True)
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.actor("officer"), late, late.estimate, now)
     voids.void(story)
     story.pass_days(1)
@@ -76,7 +76,7 @@ def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Sto
     story.deliberate([late])
     d2 = advance(story, late, ("risk", "legality"))
     voids.void(story)
-    with act() as now:
+    with begin_write() as now:
         upheld = (newest(first, "D2"), "substance", story.actor("district"), now)
         calls("objection_upheld", "proposal", first.id, *upheld)
     story.disclose("D1", [story.propose("健身角", 10_000)])  # keeps the cycle open
@@ -135,13 +135,13 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
     story.close()
     d3 = rounds.notice_of(story.adopt().id)
     if why == "unposted":
-        with act() as now:
+        with begin_write() as now:
             board_actions.tell(story.actor("worker1"), d3, board_queries.hung(d3.id)[0], "gone", now)
         story.clock.move_to(d3.ends_at)
     if why == "down":
         story.to(d3.ends_at - timedelta(hours=1))
         outages.down(story.clock, d3.ends_at + timedelta(hours=1), served=False)
-    with act() as now:
+    with begin_write() as now:
         calls.emit("proposing_told", "cycle", later, now + timedelta(days=30), now)
     if why == "down":
         outages.look(served=True)
@@ -166,7 +166,7 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     until = cycles.phases(later.id)["proposing"].ends_at
     assert [queries.may_yet_be_carried(late, until - timedelta(seconds=n)) for n in (1, 0)] == [True, False]
     with story.app.test_request_context():
-        assert "期限也过了" in first_sentence(sheet(late.code), None, until)
+        assert "期限也过了" in first_sentence(load_proposal_page(late.code), None, until)
     story.pass_days(14)
     assert last_minute(until) in sees("resident01", address).partition("带到下一年度")[2]
 
@@ -176,7 +176,7 @@ def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Sto
     story.deliberate([late])
     d2 = advance(story, late)
     story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
-    with act() as now:
+    with begin_write() as now:
         for notice, outcome in ((newest(late, "D1"), "fact"), (d2, "substance")):
             calls("objection_upheld", "proposal", late.id, notice, outcome, story.actor("district"), now)
     page = sees("resident02", f"/notices/{newest(late, 'D1').code}")
@@ -185,6 +185,6 @@ def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Sto
     assert ("修改后会补充公示" in told, "请修改文本；它仍然顺延" in told) == (False, True)
     assert "去修改文本" in sees("resident01", f"/proposals/{late.code}")
     words = replace(queries.text_of(queries.version(late.id, late.version)), title="南门夜间照明")
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.actor("resident01"), late, words, now)
     assert (late.state, "去修改文本" in sees("resident01", f"/proposals/{late.code}")) == ("deferred", False)

@@ -19,8 +19,8 @@ from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.opening import progress
 from micro_projects.voting.opening import queries as opening_queries
 from micro_projects.voting.rounds import queries
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]
@@ -39,7 +39,7 @@ def draw(story: Story) -> None:
     story.to(queries.tie_lot(story.round.id).number_due_at)
     for login in ("moderator", "affairs"):
         by = story.actor(login)
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(by, queries.tie_lot(story.round.id), "042", now)
 
 
@@ -53,8 +53,8 @@ def test_other_work_is_done_while_a_round_is_explained(story: Story) -> None:
         explained = progress.read(code)
         if explained == (0, 2) and not seen:
             everybody = db.session.scalars(select(Person.id)).all()
-            with act() as now:
-                letters.send(everybody, say("停水通知"), "/", now)
+            with begin_write() as now:
+                letters.send_notification(everybody, build_message("停水通知"), "/", now)
         if explained:
             seen.append(
                 (explained, db.session.scalar(select(Letter.id).filter_by(msgid="停水通知")) is not None)

@@ -32,7 +32,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.server.scheduler import tick
 from micro_projects.voting.rounds import casting, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.client import Client
 from support.databases import Databases
@@ -142,7 +142,7 @@ def vote(world: World) -> None:
     with world.app.app_context(), chance("paper"):
         round_ = queries.round_or_404(ballot.ROUND)
         for n in ON_PAPER:
-            with act() as now:
+            with begin_write() as now:
                 casting.hand_in(round_, entry_of(f"resident{n}"), now)
         db.session.remove()
 

@@ -13,7 +13,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.voting import hooks
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
@@ -41,7 +41,7 @@ def test_the_council_resolves_and_the_page_says_why(greedy: Story, client) -> No
     page = client.get(f"/rounds/{round_.code}").text
     assert ("第1轮居民投票" in page, "没有一张有效" in page, "延长" in page) == (True, True, False)
     [due] = hooks.proposals_due(round_.place_id, greedy.clock.now())
-    with act() as now:
+    with begin_write() as now:
         hooks.proposal_decided(due.subject.id, "lose", greedy.actor("moderator"), now)
     greedy.to(greedy.clock.now())
     assert (greedy.round.state, greedy.round.key_destroyed_at is None) == ("adopted", False)
@@ -60,7 +60,7 @@ def test_its_disclosure_does_not_blame_the_turnout(greedy: Story, client) -> Non
 def test_verify_says_that_the_council_resolved_and_misses_no_records(greedy: Story, tmp_path: Path) -> None:
     voted(greedy, [], 2, BLANK, 2)
     [proposal] = queries.proposals_of(greedy.round.id)
-    with act() as now:
+    with begin_write() as now:
         hooks.proposal_decided(proposal.id, "carry", greedy.actor("moderator"), now)
     greedy.to(greedy.clock.now())
     (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))

@@ -15,7 +15,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.voting.rounds import queries, rules
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
@@ -28,7 +28,7 @@ def held(story: Story, kind: str) -> int:
 
 
 def approve(story: Story, code: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         proposal = proposals.by_code(code)
         cost = next(line.cost for line in queries.projects(story.round.id) if line.code == code)
         bear(proposal, cost, "三栋楼下", story.actor("officer"), now)
@@ -72,9 +72,9 @@ def test_the_database_lets_no_more_than_the_allowance_go(adopted: Story) -> None
         "SELECT cycle_id, number + 1000, debit_id, credit_id, :fen, act, subject_id, at "
         "FROM posting WHERE act = 'overshoot'"
     )
-    with pytest.raises(IntegrityError, match="posting_overshoot"), act():
+    with pytest.raises(IntegrityError, match="posting_overshoot"), begin_write():
         db.session.execute(more, {"fen": 600_01})
-    with act():
+    with begin_write():
         db.session.execute(more, {"fen": 600_00})  # 4 % of 90,000 is 3,600, and 3,000 are taken
     assert funds.allowance_left(adopted.cycle.id) == Money(0)
 
@@ -88,7 +88,7 @@ def test_the_allowance_is_never_more_than_the_reserve_holds() -> None:
 
 def urge(story: Story, yuan: int) -> None:
     words = Text("围墙裂缝", "要倒了。", "加固。", "三栋楼下", "全体居民", "works", Money.yuan(yuan))
-    with act() as now:
+    with begin_write() as now:
         urgent_actions.order(
             story.actor("officer"), story.actor("worker1").id, story.cycle, words, now, matter=None
         )

@@ -18,7 +18,7 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import run_actions as paper_run_actions
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import Story
 
@@ -32,7 +32,7 @@ def code_of(did: Callable[[], object]) -> str:
 
 
 def spoil(story: Story, number: int, serial: str = "") -> None:
-    with act() as now:
+    with begin_write() as now:
         paper_actions.spoil(story.actor("worker1"), story.round, number, serial, now)
 
 
@@ -46,11 +46,11 @@ def story(story: Story) -> Story:
 
 def test_a_serial_that_another_run_got_meanwhile_is_drawn_again(frozen: Story) -> None:
     by, round_ = frozen.actor("worker1"), frozen.round
-    with act() as now:
+    with begin_write() as now:
         _, second = paper_run_actions.order(by, round_, 103, now)
     _print(frozen, 1)
     known = paper_sheet_queries.every_serial(round_.id)
-    with pytest.raises(Refused, match="draw_again"), act() as now:
+    with pytest.raises(Refused, match="draw_again"), begin_write() as now:
         paper_run_actions.print_run(
             by, round_, second, [*paper_numbers.draw_serials(2, known), known[7]], now
         )
@@ -59,7 +59,7 @@ def test_a_serial_that_another_run_got_meanwhile_is_drawn_again(frozen: Story) -
 
 def test_sheets_are_printed_once_counted_once_or_given_up(frozen: Story) -> None:
     by, round_ = frozen.actor("worker1"), frozen.round
-    with act() as now:
+    with begin_write() as now:
         run, other = paper_run_actions.order(by, round_, 150, now)
         assert (run.first, run.last, other.first, other.last) == (1, 100, 101, 150)
     assert code_of(lambda: _count(frozen, 1)) == "not_printed_yet"
@@ -69,7 +69,7 @@ def test_sheets_are_printed_once_counted_once_or_given_up(frozen: Story) -> None
     _count(frozen, 1)
     assert code_of(lambda: _count(frozen, 1)) == "counted_already"
     _print(frozen, 2)
-    with act() as now:
+    with begin_write() as now:
         paper_run_actions.give_up(by, round_, paper_sheet_queries.run_or_404(round_.id, 2), now)
     assert (
         len(paper_sheet_queries.every_serial(round_.id)) == 100
@@ -277,20 +277,20 @@ def test_doctor_names_each_thing_that_does_not_fit(voting: Story) -> None:
 
 
 def _print(story: Story, number: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         run = paper_sheet_queries.run_or_404(story.round.id, number)
         serials = paper_numbers.draw_serials(run.sheets, [])
         paper_run_actions.print_run(story.actor("worker1"), story.round, run, serials, now)
 
 
 def _count(story: Story, number: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         run = paper_sheet_queries.run_or_404(story.round.id, number)
         paper_run_actions.count_run(story.actor("worker1"), story.round, run, now)
 
 
 def _undo(story: Story, login: str) -> str:
-    with act() as now:
+    with begin_write() as now:
         return paper_entry_actions.undo(story.actor(login), story.round, now)
 
 

@@ -19,7 +19,7 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperEntry
 from micro_projects.voting.paper.rules import ENTERED_BY_YOU
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.statements import counted
 from support.voting import Story
@@ -209,9 +209,9 @@ def test_a_long_table_asks_no_more_than_a_short_one(box: tuple[Story, list[str]]
         good = paper_upload.check(
             round_, by.id, "\n".join(["票号,选择", *(f"{s},1" for s in some)]).encode()
         ).good
-        with pytest.raises(Refused, check=lambda no: no.refusal is ENTERED_BY_YOU), act() as now:
+        with pytest.raises(Refused, check=lambda no: no.refusal is ENTERED_BY_YOU), begin_write() as now:
             entry_actions.enter_file(by, round_, [*good, good[0]], now)
-        with counted() as statements, act() as now:
+        with counted() as statements, begin_write() as now:
             entry_actions.enter_file(by, round_, good, now)
         asked.append(len(statements))
     assert asked[0] == asked[1]

@@ -14,7 +14,7 @@ from micro_projects.voting import hooks
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.samples import actions as sample_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import Story
 from support.walker import Walker
@@ -46,7 +46,7 @@ def test_the_district_is_asked_for_a_second_void_only(voting: Story, as_) -> Non
     assert "网站整个下午打不开。 等待议事会表决。" in page.text
     assert "同意交议事会表决" not in page.text
     assert "作废动议" not in district.get("/desk").text
-    with act() as now:
+    with begin_write() as now:
         hooks.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     voting.pass_days(1)
 
@@ -76,11 +76,11 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     story.to(story.freeze().opens_at)
     story.cast("resident01", story.codes[0])
     story.close()
-    with act() as now:
+    with begin_write() as now:
         lot_id = sample_actions.draw(story.actor("auditor"), story.round, 1, now).lot_id
     story.to(db.session.get_one(Lot, lot_id).number_due_at)
     for login in ("moderator", "affairs"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(story.actor(login), db.session.get_one(Lot, lot_id), "4711", now)
     auditor, drawn = as_("auditor"), f"/rounds/{story.round.code}/samples/1"
     figures = auditor.get(drawn.removesuffix("/1")).text
@@ -90,7 +90,7 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     assert "是本人或者家里人投的" in auditor.get(drawn).text
     assert "请两边都问" not in auditor.get(drawn).text
     home = papers.entry_of(story, "resident02").household
-    with act():
+    with begin_write():
         papers.entry_of(story, "resident01").household = "9栋909"
     assert f"现在户号不同了（{home}）" in auditor.get(drawn).text
     voter = as_("resident01")
@@ -141,7 +141,7 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
 
 def test_the_district_consents_to_the_motion_that_it_read(voting: Story, as_) -> None:
     def decided(outcome: str) -> None:
-        with act() as now:
+        with begin_write() as now:
             hooks.void_decided(voting.round.id, outcome, voting.actor("moderator"), now)
 
     as_("council01").submit(ROUND, "/void", ground="channel", reason="网站整个下午打不开。")

@@ -26,7 +26,7 @@ from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.code import ROOT
 from support.voting import Story
 
@@ -56,7 +56,7 @@ needs_files = pytest.mark.skipif(not PUBLISHED, reason="the published rounds are
 
 def bring_in(story: Story, path: Path) -> str:
     by = story.actor("admin")
-    with act() as now:
+    with begin_write() as now:
         return import_round(path, "FT-LH", by, now).code
 
 
@@ -161,7 +161,7 @@ def test_a_rounds_json_that_is_wrong_says_where(
     assert was in text
     path = tmp_path / "round.json"
     path.write_text(text.replace(was, became))
-    with pytest.raises(Refused) as no, act() as now:
+    with pytest.raises(Refused) as no, begin_write() as now:
         import_round(path, "FT-LH", story.actor("admin"), now)
     assert no.value.refusal.code == refused
     assert refused == "not_our_terms" or no.value.facts["line"] > 1
@@ -236,14 +236,14 @@ def test_nothing_half_done_from_a_bad_file(story: Story, tmp_path: Path) -> None
         "META\nkey;value\nbudget;100.005\nvote_type;approval\nPROJECTS\nproject_id;cost\na;10\nVOTES\nvoter_id;vote\n1;a\n"
     )
     by = story.actor("admin")
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         import_round(bad, "FT-LH", by, now)
     assert refused.value.refusal.code == "fraction_of_fen"
     assert not queries.imported(story.founded.community)
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         import_round(tmp_path / "none.pb", "FT-LH", by, now)
     assert refused.value.refusal.code == "cannot_read"
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         import_round(bad, "FT-LH", story.actor("resident01"), now)
     assert refused.value.refusal.code == "not_allowed"
 

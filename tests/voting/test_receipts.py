@@ -18,13 +18,13 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, receipts
 from micro_projects.voting.rounds.receipts import Receipt
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 
 def cast(story: Story, login: str, word: str, *codes: str) -> Receipt:
     by, round_ = story.actor(login), story.round
-    with act(shared=True) as now:
+    with begin_write(shared=True) as now:
         receipt = actions.cast(by, round_, Ballot(codes), word, now)
     assert receipt is not None
     return receipt
@@ -146,7 +146,7 @@ def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
     voting: Story, live_server: str, page: Any
 ) -> None:
     typed = "荔枝\u3000树  \u200b下 👩\u200d🌾❤\ufe0f"
-    receipt = cast(voting, "resident01", typed_text.line(typed), voting.codes[0])
+    receipt = cast(voting, "resident01", typed_text.clean_line(typed), voting.codes[0])
     voting.cast_many([voting.codes[:1]] * 20, first=2)
     voting.close()
     page.goto(f"{live_server}/rounds/{voting.round.code}/find")

@@ -21,7 +21,7 @@ from micro_projects.voting.reconciliation import actions as reconcile_actions
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import Story
 
@@ -54,7 +54,7 @@ def voted(story: Story, ballots: list[list[str]], on_paper: int, typed: str, in_
 
 def explain(story: Story, login: str = "worker1", **words: str) -> None:
     by, round_ = story.actor(login), story.round
-    with act() as now:
+    with begin_write() as now:
         reconcile_actions.explain(by, round_, words, now)
 
 
@@ -95,7 +95,7 @@ def test_a_difference_waits_for_its_explanation_and_changes_nothing(voting: Stor
     with pytest.raises(DatabaseError, match="round_reconciled_explained"):
         db.session.execute(text("UPDATE round SET state = 'reconciled'"))
     db.session.rollback()
-    with pytest.raises(Refused) as no, act() as now:
+    with pytest.raises(Refused) as no, begin_write() as now:
         reconcile_actions.reconcile(voting.actor("worker1"), round_, now)
     assert no.value.refusal.code == "not_allowed"
     with pytest.raises(Refused) as no:
@@ -162,13 +162,13 @@ def test_what_could_change_a_winner_is_never_adopted(voting: Story) -> None:
     assert (request.ground, request.by_id) == ("difference", None)
     due = hooks.voids_due(voting.round.place_id, voting.clock.now())
     assert [d.code for d in due] == [voting.round.code]
-    with act() as now:  # the council says no: it is moved again, for nothing else is left
+    with begin_write() as now:  # the council says no: it is moved again, for nothing else is left
         hooks.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     voting.to(voting.clock.now())
     again = queries.open_void_request(voting.round.id)
     assert again is not None
     assert again.id != request.id
-    with act() as now:
+    with begin_write() as now:
         hooks.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     assert voting.round.state == "void"
     voting.pass_days(1)
@@ -202,7 +202,7 @@ def test_nobody_explains_in_time(voting: Story) -> None:
     voting.pass_days(3)
     assert (voting.round.state, voting.round.opened_at) == ("entering", None)
     assert disclosed(voting, "round.overdue") == late  # said once
-    with act() as now:
+    with begin_write() as now:
         hooks.void_decided(voting.round.id, "carry", voting.actor("moderator"), now)
     voting.pass_days(1)
     first = queries.round_or_404("FT-LH-2026-R1")
@@ -286,7 +286,7 @@ def overdue_for_a_sheet(story: Story) -> None:
 def test_a_sheet_found_too_late_opens_nothing(voting: Story, sees) -> None:
     overdue_for_a_sheet(voting)
     papers.take_back(voting, 2, 2)
-    with act() as now:
+    with begin_write() as now:
         hooks.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     voting.pass_days(2)
     round_, now = voting.round, voting.clock.now()
@@ -298,7 +298,7 @@ def test_a_sheet_found_too_late_opens_nothing(voting: Story, sees) -> None:
 def test_nor_is_a_round_adopted_that_an_earlier_release_opened_then(voting: Story) -> None:
     overdue_for_a_sheet(voting)
     papers.take_back(voting, 2, 2)
-    with act() as now:
+    with begin_write() as now:
         reconcile_queries.in_force(voting.round.id)[0].superseded_at = now
         hooks.void_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     voting.pass_days(1)

@@ -23,7 +23,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
@@ -52,7 +52,7 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     story.to(story.round.opens_at)
     for n in range(1, 31):
         by, round_ = story.actor(f"resident{n:02d}"), story.round
-        with act(shared=True) as now:
+        with begin_write(shared=True) as now:
             actions.cast(by, round_, ballot(round_.form, story.codes, chance), "", now)
     round_ = story.close()
     frozen = json.loads(round_.frozen_json)
@@ -80,7 +80,7 @@ def ranked(story: Story, **said: int) -> list[Ballot]:
     ballots = [Ballot(tuple(codes[one] for one in order)) for order, n in said.items() for _ in range(n)]
     for n, one in enumerate(ballots, start=1):
         by, round_ = story.actor(f"resident{n:02d}"), story.round
-        with act(shared=True) as now:
+        with begin_write(shared=True) as now:
             actions.cast(by, round_, one, "", now)
     story.close()
     return ballots
@@ -97,7 +97,7 @@ def drawn_as(story: Story, order: str) -> None:
     story.to(lot.number_due_at)
     for login in ("moderator", "affairs"):
         by = story.actor(login)
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(by, queries.tie_lot(story.round.id), number, now)
     story.to(story.clock.now())
 

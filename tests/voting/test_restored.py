@@ -29,7 +29,7 @@ from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot, keepers
 from support.databases import Databases
 from support.voting import Story
@@ -75,7 +75,7 @@ def told(story: Story, login: str) -> str:
 
 def counted_by_keepers(story: Story, shares: dict[str, Share]) -> None:
     for seat in ("affairs", "auditor"):
-        with act() as now:
+        with begin_write() as now:
             typed = " ".join(keeper_words.words(shares[seat]))
             keeper_actions.give_back(story.actor(seat), story.round, typed, now)
     story.to(story.clock.now())
@@ -117,7 +117,7 @@ def test_a_vote_that_was_counted_since_is_not_reopened_but_moved_to_be_voided(
     with restored() as again:
         assert (again.round.closes_at, moved(again)) == (first, "key")
         assert "再投一次" not in told(again, "resident02")
-        with act() as now:
+        with begin_write() as now:
             result_actions.void_decided(again.actor("moderator"), again.round, True, now)
         assert (again.round.state, again.round.void_ground) == ("void", "key")
 
@@ -244,10 +244,10 @@ def test_a_key_that_keepers_gave_back_and_is_gone_again_is_lost(story):
     story.cast_many([[story.codes[0]]] * 16)
     story.close()
     for seat in ("affairs", "auditor"):
-        with act() as now:
+        with begin_write() as now:
             typed = " ".join(keeper_words.words(shares[seat]))
             keeper_actions.give_back(story.actor(seat), story.round, typed, now)
-    with act() as now:
+    with begin_write() as now:
         keeper_actions.restore(CLOCK_ACTOR, story.round, now)
     keys.destroy(story.round.code)
     story.to(story.clock.now())

@@ -16,7 +16,7 @@ from micro_projects.voting.opening import explaining
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.client import Client
 from support.statements import counted
@@ -49,7 +49,7 @@ def brought_in(story: Story, folder: Path, rule: str, projects: str, ballots: li
     head = HEAD.format(rule=rule, budget=budget, projects=projects.count("\n"), ballots=len(ballots))
     votes = "".join(f"{n};{ballot}\n" for n, ballot in enumerate(ballots))
     path.write_text(f"{head}{projects}VOTES\nvoter_id;vote\n{votes}")
-    with act() as now:
+    with begin_write() as now:
         return import_round(path, "FT-LH", story.actor("admin"), now).code
 
 
@@ -133,7 +133,7 @@ def test_two_hundred_projects_within_the_budget(
 def test_what_its_group_put_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
     story.open_cycle(rule="mes")
     a, b, c = (one.code for one in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000}))
-    with act() as now:
+    with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
     story.freeze()
     voids.adopted(story, [[a, b]] * 12 + [[a, c]] * 8)

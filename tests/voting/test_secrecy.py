@@ -30,7 +30,7 @@ from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.opening import actions as opening
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import keepers
 from support.keepers import frozen as frozen_with_keepers
 from support.keepers import opened
@@ -51,8 +51,8 @@ def everything(but: set[str] = frozenset()) -> dict[str, str]:
 
 def test_before_closing_there_are_only_sealed_bytes_of_one_length(voting: Story) -> None:
     a, b, c = voting.codes
-    with act() as now:  # from here on the story's acts are done here, not copied from another test
-        journal.write(CLOCK_ACTOR, "test.begins", None, now)
+    with begin_write() as now:  # from here on the story's acts are done here, not copied from another test
+        journal.write_audit_entry(CLOCK_ACTOR, "test.begins", None, now)
     before = everything({"sealed_ballot", "roll_mark", "journal"})
     voting.cast("resident01", a)
     voting.cast("resident02", a, b, c)
@@ -179,8 +179,8 @@ def test_no_file_says_a_choice_while_people_vote(
     voting: Story, home: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    with act() as now:  # from here on no state is kept: keeping one would empty the WAL
-        journal.write(CLOCK_ACTOR, "made.up", None, now)
+    with begin_write() as now:  # from here on no state is kept: keeping one would empty the WAL
+        journal.write_audit_entry(CLOCK_ACTOR, "made.up", None, now)
     voting.cast_many([[voting.codes[n % 3]] for n in range(20)])
     voting.cast("resident01", *voting.codes)  # replaced, and the old one is overwritten
     backup.back_up(voting.app, tmp_path / "backup")

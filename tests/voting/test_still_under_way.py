@@ -17,7 +17,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.voting import CONDITIONS, Story
 
@@ -36,14 +36,14 @@ def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
 
 
 def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
-    with act() as now:
-        journal.move(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         story.meet([proposal], met, now)
     return story.disclose("D2", [proposal])
 
 
 def uphold(story: Story, proposal: Proposal) -> None:
-    with act() as now:
+    with begin_write() as now:
         upheld = (newest(proposal, "D2"), "substance", story.actor("district"), now)
         calls("objection_upheld", "proposal", proposal.id, *upheld)
 
@@ -66,7 +66,7 @@ def test_what_is_on_notice_when_the_last_text_ends_gets_its_vote(story: Story, u
 
 def test_what_is_deliberated_then_stays_before_the_council(story: Story) -> None:
     first, late = frozen_without(story)
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.actor("officer"), late, late.estimate, now)
     voids.void(story)
     uphold(story, first)
@@ -122,7 +122,7 @@ def test_a_cycle_does_not_end_while_a_notice_of_deliberation_runs(story: Story) 
     d2 = advance(story, late)
     voids.void(story)
     uphold(story, first)
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(story.actor("resident01"), late, now)
     story.to(d2.ends_at - timedelta(minutes=1))
     assert story.cycle.state == "open"

@@ -20,7 +20,7 @@ from micro_projects.voting import hooks
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import Story
 
@@ -47,7 +47,7 @@ def said_on(client, words, paths=FRONT):
 
 def resolve(story: Story, *choices: str) -> None:
     due = hooks.proposals_due(story.round.place_id, story.clock.now())
-    with act() as now:
+    with begin_write() as now:
         for item, choice in zip(due, choices, strict=True):
             hooks.proposal_decided(item.subject.id, choice, story.actor("moderator"), now)
     story.to(story.clock.now())
@@ -85,7 +85,7 @@ def test_the_councils_budget_is_not_called_that_of_a_residents_vote(by_council: 
 
 
 def test_only_a_ballot_that_was_cast_is_called_received(voting: Story, client, sign_in) -> None:
-    with act() as now:
+    with begin_write() as now:
         late = voting.actor("worker1").id
         db.session.add(
             RollEntry(
@@ -217,7 +217,7 @@ def test_records_are_promised_only_where_they_are_published(voting: Story, clien
 
 
 def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, sign_in) -> None:
-    with act() as now:
+    with begin_write() as now:
         casting.hand_in(voting.round, papers.entry_of(voting, "resident01").id, now)
     sign_in("resident01")
     own = f"/rounds/{voting.round.code}"
@@ -237,8 +237,8 @@ def test_a_ballot_is_still_recorded_where_too_few_voted(voting: Story, sees) -> 
 
 def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees) -> None:
     story.open_cycle()
-    with act() as now:
-        journal.move(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
     assert "还没有启动本年度" in sees("moderator", "/c/FT-LH/2026")
     story.year = 2027
     story.open_cycle()

@@ -15,8 +15,8 @@ from micro_projects.disclosure.objections import deciding
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.rounds import queries
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 from support.voting import Story
 
@@ -25,14 +25,14 @@ pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 def uphold(story: Story, notice: Notice, against, outcome: str, answer: str = "属实。", who="resident02"):
     """The statements of the decision."""
-    with act() as now:
+    with begin_write() as now:
         made = objections.file_objection(story.actor(who), notice, objections.Said(against, "不合规定"), now)
     by = next(
         one for one in map(story.actor, ("officer", "officer2", "district")) if one.id == made.handler_id
     )
-    with act() as now:
+    with begin_write() as now:
         deciding.acknowledge(by, made, now)
-    with counted() as statements, act() as now:
+    with counted() as statements, begin_write() as now:
         deciding.decide(by, made, outcome, answer, now)
     return statements
 
@@ -111,12 +111,12 @@ def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) 
 
 def test_within_a_run_of_entries_the_log_is_whole_for_whoever_asks(story: Story) -> None:
     made, _ = three(story)
-    with act() as now, disclosing.many():
+    with begin_write() as now, disclosing.many():
         where = {"place_id": made[0].place_id, "path": made[0].path, "at": now}
-        entries = [disclosing.disclose("proposal.moved", say("公开"), **where) for _ in made]
+        entries = [disclosing.disclose("proposal.moved", build_message("公开"), **where) for _ in made]
         log = disclosing.current_log()
         assert log.size == entries[-1].index + 1
         within = disclosing.root(log)
-        last = disclosing.disclose("proposal.moved", say("公开"), **where)
+        last = disclosing.disclose("proposal.moved", build_message("公开"), **where)
     assert last.index + 1 == log.size == disclosing.current_log().size
     assert within == merkle.root(last.index, disclosing.reader(log.id))

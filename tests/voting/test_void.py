@@ -18,7 +18,7 @@ from micro_projects.voting.checks import CHECKS
 from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.formatting import short_day
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers, voids
 from support.voting import CONDITIONS, Story
 
@@ -45,7 +45,7 @@ def void_after_approval(story: Story, conditions_of_rival: bool = True) -> list[
     made = story.advance({"长者饭堂": 60_000, "健身角": 30_000})
     rival = story.advance({"夜间照明": 45_000}, CONDITIONS if conditions_of_rival else ())[0]
     a, b, c = made[0].code, rival.code, made[1].code
-    with act() as now:
+    with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
     story.freeze()
     notice = voids.adopted(story, [[a]] * 20)
@@ -85,8 +85,8 @@ def test_what_was_approved_stays_and_keeps_its_group_off_the_next_ballot(story: 
 def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, step: str, ends: str) -> None:
     """It missed the first ballot and was advanced again; or an earlier release put it back."""
     _a, b, c = void_after_approval(story, conditions_of_rival=step == "void")
-    with act() as now:
-        journal.move(proposals.by_code(b), MACHINE, step, by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(proposals.by_code(b), MACHINE, step, by=CLOCK_ACTOR, at=now)
         if step == "advance":
             story.meet([proposals.by_code(b)], CONDITIONS, now)
     story.pass_days(1)
@@ -101,7 +101,7 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
 def test_nor_does_it_wait_for_ever_where_an_earlier_release_put_back_nothing_else(story: Story, sees) -> None:
     story.open_cycle()
     a, b = (one.code for one in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000}))
-    with act() as now:
+    with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
     story.freeze()
     notice = voids.adopted(story, [[a]] * 20)
@@ -110,8 +110,8 @@ def test_nor_does_it_wait_for_ever_where_an_earlier_release_put_back_nothing_els
     voids.approve(story, a)
     voids.uphold(story, objection)
     assert proposals.by_code(b).state == "not_funded"
-    with act() as now:
-        journal.move(proposals.by_code(b), MACHINE, "void", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        journal.apply_transition(proposals.by_code(b), MACHINE, "void", by=CLOCK_ACTOR, at=now)
     story.pass_days(1)
     assert (story.round.number, proposals.by_code(b).state) == (1, "not_funded")
     assert "和它互斥的提案已经立项" in sees("resident01", f"/proposals/{b}")
@@ -155,7 +155,7 @@ def test_after_a_void_for_the_roll_there_is_time_to_put_it_right(voting: Story, 
     assert "24:00前把名册改正" in sees("worker1", "/letters")
     assert "前改正名册，之后才冻结下一轮" in sees("resident02", f"/rounds/{first.code}")
     assert "24:00前改正名册" in sees("resident02", f"/proposals/{voting.codes[0]}")
-    with act() as now:
+    with begin_write() as now:
         papers.entry_of(voting, "resident30").removed_at = now
     voting.to(until)
     assert (voting.round.number, voting.round.roll_size) == (2, first.roll_size - 1)

@@ -12,8 +12,8 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import refused
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -37,12 +37,12 @@ def test_a_vote_taken_anew_waits_for_its_own_notice(inside, clock, founded, how)
     assert queries.by_id(proposal.id).state == "deliberating"
     for _ in range(6):
         visits.days(10)
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), queries.by_id(proposal.id), now)
         calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
     story.pass_days(1)
     assert queries.by_id(proposal.id).state == "advanced"
-    with act() as now:
+    with begin_write() as now:
         motion = SimpleNamespace(
             purpose="proposal.advance",
             subject_id=proposal.id,
@@ -62,7 +62,7 @@ def advanced_anew(story: Story, visits: Objecting, proposal) -> str:
     story.pass_days(20)
     first, second = (visits.takes_up(visits.letter(d2, proposal.code)) for _ in range(2))
     visits.decides(first, "procedure")
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), queries.by_id(proposal.id), now)
         calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
     return second
@@ -83,9 +83,9 @@ def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced(days=20)
     visits.decides(visits.takes_up(visits.letter(newest(proposal, "D2"), proposal.code)), "procedure")
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
-        take(queries.by_id(proposal.id), "defer", by=CLOCK_ACTOR, at=now)
+        transition_proposal(queries.by_id(proposal.id), "defer", by=CLOCK_ACTOR, at=now)
     assert "商议公开还没有期满" in visits.sees("", f"/proposals/{proposal.code}")
 
 

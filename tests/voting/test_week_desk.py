@@ -14,7 +14,7 @@ from micro_projects.voting.codes.queries import TO_PRINT, _recipients
 from micro_projects.voting.codes.rules import MOST_LETTERS
 from micro_projects.voting.paper import numbers, run_actions
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers, voids
 from support.voting import Story
 
@@ -31,7 +31,7 @@ def test_letters_ballots_and_booths_are_due_until_they_are_there(voting: Story) 
     assert waiting
     assert due(voting, "worker1") == {week.LETTERS, week.BALLOTS, week.ANNOUNCE}
     worker, round_, now = voting.actor("worker1"), voting.round, voting.clock.now()
-    with act() as at:
+    with begin_write() as at:
         booth_actions.open_shift(worker, round_, "南门", now, now + timedelta(hours=6), at)
         for first in range(0, len(waiting), MOST_LETTERS):
             run = {entry: f"{entry:018d}" for entry in waiting[first : first + MOST_LETTERS]}
@@ -48,16 +48,16 @@ def test_the_moderator_is_asked_to_convene_where_too_few_voted(voting: Story, se
 def test_and_for_a_motion_to_void_once_the_council_may_vote_on_it(voting: Story, sees) -> None:
     voids.void(voting)
     voting.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         asked = result_actions.ask_void(voting.actor("affairs"), voting.round, "key", "找不回来。", now)
     assert "FT-LH-2026-R2的作废动议等区里同意" in sees("moderator", "/desk")
-    with act() as now:
+    with begin_write() as now:
         result_actions.consent_void(voting.actor("district"), voting.round, asked, now)
     assert "请议事会表决FT-LH-2026-R2的作废动议" in sees("moderator", "/desk")
 
 
 def test_ballots_that_are_only_ordered_are_still_to_be_printed(voting: Story) -> None:
-    with act() as now:
+    with begin_write() as now:
         run_actions.order(voting.actor("worker1"), voting.round, 10, now)
     assert week.BALLOTS in due(voting, "worker1")
 
@@ -67,7 +67,7 @@ def test_entering_is_one_task_however_many_runs_were_never_counted(voting: Story
     papers.handed_in(voting, ["resident01"], spare=0)
     by = voting.actor("worker1")
     for _ in range(2):
-        with act() as now:
+        with begin_write() as now:
             [run] = run_actions.order(by, voting.round, 1, now)
             run_actions.print_run(by, voting.round, run, numbers.draw_serials(1, ()), now)
     papers.to_entering(voting)

@@ -15,7 +15,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.withheld import withheld_words
 from micro_projects.voting import commands
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 from support.voting import Story
 
@@ -34,7 +34,7 @@ def notice(voting: Story) -> Notice:
 def withhold(story: Story, notice: Notice, *names: str) -> Redaction:
     entry = notices.entry_of(notice)
     log = db.session.get_one(Log, entry.log_id)
-    with act() as now:
+    with begin_write() as now:
         row = redactions.request(story.actor("officer"), entry, log, names, "court", "一号判决", now)
         redactions.confirm(story.actor("district"), row, log, now)
     return row
@@ -52,7 +52,7 @@ def test_its_files_and_explanations_are_gone_until_an_appeal_is_upheld(voting: S
     assert ("（已遮盖）" in page, "计票方法" in page, "为保护投票秘密" in page) == (True, False, False)
     assert "已经依法遮盖" in pages.sees("", f"{own}/find")
     pages.sees("", f"{own}/result.json")
-    with act() as now:
+    with begin_write() as now:
         redactions.appeal(voting.actor("resident01"), row, "应当公开。", now)
         redactions.decide_appeal(voting.actor("officer2"), row, True, now)
     assert pages.sees("", f"{own}/result") == before

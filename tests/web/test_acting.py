@@ -13,7 +13,7 @@ from micro_projects.db import sqlite
 from micro_projects.db.transactions import once_written
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.database_specific
 
@@ -21,12 +21,12 @@ pytestmark = pytest.mark.database_specific
 @pytest.mark.founded
 @pytest.mark.each_database
 def test_an_act_reads_again_what_the_act_before_it_left(inside: Flask) -> None:
-    with act():
+    with begin_write():
         person = db.session.get_one(Person, 1)
         person.public_name = "先写的"
-    with inside.app_context(), act():
+    with inside.app_context(), begin_write():
         db.session.get_one(Person, 1).public_name = "后写的"
-    with act():
+    with begin_write():
         assert person.public_name == "后写的"
 
 
@@ -36,11 +36,11 @@ def test_what_a_large_act_wrote_is_copied_into_sqlites_file_after_its_turn(insid
         pytest.skip("a server sees to that itself")
     file = Path(str(db.engine.url.database))
     before, at_commit = file.stat().st_size, []
-    with act() as now:
-        journal.write(CLOCK_ACTOR, "made.up", None, now, long="x" * 6_000_000)
+    with begin_write() as now:
+        journal.write_audit_entry(CLOCK_ACTOR, "made.up", None, now, long="x" * 6_000_000)
         once_written(lambda: at_commit.append(file.stat().st_size))
     assert at_commit == [before]
     assert file.stat().st_size > before + 5_000_000
-    with act() as now:
-        journal.write(CLOCK_ACTOR, "made.up", None, now)
+    with begin_write() as now:
+        journal.write_audit_entry(CLOCK_ACTOR, "made.up", None, now)
     assert Path(f"{file}-wal").stat().st_size <= sqlite.WAL_BYTES

@@ -17,10 +17,10 @@ from micro_projects.disclosure.forms import Enter, EnterNumber
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.forms import Filter
 from micro_projects.voting.keepers.forms import ReturnForm
-from micro_projects.web.errors import NOT_FOUND, line
+from micro_projects.web.errors import NOT_FOUND, format_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form, MoneyField, required
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.code import ROOT, files
 
 if TYPE_CHECKING:
@@ -110,7 +110,7 @@ def test_our_own_errors_are_english_too(app: Flask) -> None:
         assert not form.validate()
         assert set(form.errors) >= set(typed)
         assert all(re.match("[A-Z]", str(error)) for errors in form.errors.values() for error in errors)
-        assert re.search(r"\. [A-Z]", line(Refused(NOT_FOUND)))
+        assert re.search(r"\. [A-Z]", format_refusal(Refused(NOT_FOUND)))
 
 
 @pytest.mark.parametrize(("form", "field", "back"), [(Suggest, "text", True), (ReturnForm, "words", False)])
@@ -124,7 +124,7 @@ def test_a_text_whose_form_is_gone_is_given_back_unless_it_is_a_share_of_a_key(
         return render_template_string('{% extends "_frame/page.html" %}')
 
     with app.test_request_context(method="POST", data={field: "academic acid", "paragraph": "1"}):
-        shown = handle_form(form(meta={"csrf": False}), too_late, page, "/", within=act).get_data(
+        shown = handle_form(form(meta={"csrf": False}), too_late, page, "/", within=begin_write).get_data(
             as_text=True
         )
     assert NOT_FOUND.why in shown

@@ -4,7 +4,7 @@ import pytest
 from flask import render_template_string
 from flask_babel import gettext
 
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 pytestmark = pytest.mark.founded
 
@@ -48,7 +48,7 @@ def test_english_words_follow_their_number(app, pay: int, lines: int, english: s
     counted = {"pay": pay, "lines": lines}
     with app.test_request_context(headers={"Accept-Language": "en"}):
         assert gettext(WAITING, **counted) == english
-        assert fill(gettext(WAITING), counted, "en") == english
+        assert format_message(gettext(WAITING), counted, "en") == english
         assert render_template_string("{{ _(said, **counted) }}", said=WAITING, counted=counted) == english
 
 

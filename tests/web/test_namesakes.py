@@ -14,7 +14,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.text import told_apart
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.founded
 def visits(inside, clock, founded) -> Visits:
     """Another sub-district has a community of the same name, and that a grid of the same name."""
     ours = founded.place()
-    with act() as now:
+    with begin_write() as now:
         above = place_actions.add_place(
             CLOCK_ACTOR, places.district(), "subdistrict", "DH", "东湖街道", "", now
         )
@@ -61,7 +61,7 @@ def test_an_auditor_every_community_before_the_many_grids(visits: Visits) -> Non
 
 def test_an_administrator_whose_term_ends(visits: Visits, founded) -> None:
     workers = [founded.actor(login, visits.clock.now()).id for login in ("worker1", "worker2")]
-    with act():
+    with begin_write():
         db.session.execute(update(Person).where(Person.id.in_(workers)).values(public_name="李静"))
     terms = " ".join(offered(visits, "admin", "/people/FT-LH", "ending-holding").values())
     assert "李静（worker1）" in terms

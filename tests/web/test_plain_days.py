@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 
 @pytest.mark.parametrize("zone", ["UTC0", "EAST-12", "WEST+8"])
@@ -14,6 +14,6 @@ def test_the_machines_zone_moves_no_day(zone, kept):
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("TZ", zone)
             time.tzset()
-            assert fill("%(on)s", {"on": {"day": kept}}, "zh") == "2026年12月31日 周四"
+            assert format_message("%(on)s", {"on": {"day": kept}}, "zh") == "2026年12月31日 周四"
     finally:
         time.tzset()

@@ -6,11 +6,11 @@ import pytest
 from flask import Flask
 
 from makers.visits import Visits
-from micro_projects.community.people.actions import hold
+from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import OTHER
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = pytest.mark.founded
@@ -19,9 +19,9 @@ pytestmark = pytest.mark.founded
 @pytest.mark.parametrize("form", ["cycles/new", "forums/new", "council/new", "2026/groups"])
 def test_a_form_sent_empty_shows_another_community_nothing(inside: Flask, clock, founded, form: str) -> None:
     Story(inside, clock, founded).open_cycle()
-    with act() as now:
+    with begin_write() as now:
         stranger = founded.actor("moderator9", now).id
-        hold(CLOCK_ACTOR, places.community(OTHER).id, stranger, "admin", now.date(), None, now)
+        add_role_holding(CLOCK_ACTOR, places.community(OTHER).id, stranger, "admin", now.date(), None, now)
     visits = Visits(inside, clock)
     visits.sees("moderator9", f"/c/{OTHER}/{form}", 404 if "groups" in form else 200)
     visits.sees("moderator9", f"/c/FT-LH/{form}", 403)

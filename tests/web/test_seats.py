@@ -15,7 +15,7 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import concurrency_limit
-from micro_projects.web.concurrency_limit import SEATS, Seated, seat
+from micro_projects.web.concurrency_limit import SEATS, Seated, acquire_slot
 from support.work import called
 
 pytestmark = pytest.mark.database_specific
@@ -47,7 +47,7 @@ def _free() -> bool:
 
     def look() -> None:
         try:
-            with seat():
+            with acquire_slot():
                 found.append(True)
         except Refused:
             found.append(False)
@@ -85,7 +85,7 @@ def test_a_seat_is_given_back_however_it_ends(all_taken: list[Seated]) -> None:
 
 def test_within_a_seat_there_is_no_second_one(all_taken: list[Seated]) -> None:
     all_taken.pop().close()
-    with seat(), seat():
+    with acquire_slot(), acquire_slot():
         assert not _free()
     assert _free()
 

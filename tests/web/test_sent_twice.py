@@ -10,7 +10,7 @@ import sqlalchemy as sa
 
 from makers.proposals import TEXT, Story
 from micro_projects.community.people import rules as people_rules
-from micro_projects.community.people.actions import note_tries
+from micro_projects.community.people.actions import record_attempts
 from micro_projects.community.people.models import SignInAttempt
 from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import Refusal, Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.idempotency import FORGOTTEN, KEPT, PAGE, SAME, SentBefore
 from micro_projects.web.models import SentForm
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -70,7 +70,7 @@ def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock
     def press() -> None:
         with (
             inside.test_request_context("/", method="POST", data={"once": "a", "text": "好"}),
-            act(once=PAGE),
+            begin_write(once=PAGE),
         ):
             if refusing:
                 raise Refused(Refusal("no", "", "", 409))
@@ -84,7 +84,7 @@ def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock
     with pytest.raises(SentBefore):
         press()
     clock.forward(KEPT + timedelta(hours=1))
-    with inside.test_request_context("/", method="POST", data={"once": "b"}), act(once=PAGE):
+    with inside.test_request_context("/", method="POST", data={"once": "b"}), begin_write(once=PAGE):
         pass
     assert db.session.scalar(sa.select(sa.func.count()).select_from(SentForm)) == 1
 
@@ -97,13 +97,16 @@ def test_a_busy_days_forms_and_tries_go_a_few_with_each_new_one(inside: Flask, c
             for one in (SentForm, SignInAttempt)
         ]
 
-    with act() as now:
+    with begin_write() as now:
         db.session.execute(
             sa.insert(SentForm), [{"digest": b"%d" % n, "at": now} for n in range(FORGOTTEN + 7)]
         )
         db.session.execute(sa.insert(SignInAttempt), [{"key": b"", "at": now}] * (people_rules.FORGOTTEN + 7))
     clock.forward(KEPT + timedelta(hours=1))
     for page, expected in (("a", [8, 8]), ("b", [2, 2])):
-        with inside.test_request_context("/", method="POST", data={"once": page}), act(once=PAGE) as now:
-            note_tries([b"new"], now)
+        with (
+            inside.test_request_context("/", method="POST", data={"once": page}),
+            begin_write(once=PAGE) as now,
+        ):
+            record_attempts([b"new"], now)
         assert left() == expected

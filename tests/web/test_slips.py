@@ -9,11 +9,11 @@ from typing import Any
 import pypdfium2
 import pytest
 
-from micro_projects.web.pdf.render import drawn_code, typeset
+from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 AT = datetime.fromisoformat("2026-03-02T09:00+08:00")
 NAME, DOOR, PLACE = "阿卜杜热合曼阿卜" * 5, "莲花北村二期三栋二单" * 3, "莲花北村社区居民" * 5
-SQUARE = drawn_code("https://projects.example.cn/activate#ABCD-EFGH-JKMN")
+SQUARE = draw_qr_code("https://projects.example.cn/activate#ABCD-EFGH-JKMN")
 END = "毕"
 """The last character of a slip, and of nothing else."""
 FRAME = {"title": "开通账号", "office": PLACE, "mark": END, "square_alt": "二维码", "until": "期限" * 12}

@@ -28,7 +28,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.versions import actions as version_actions
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.optimistic_lock import CHANGED, SHOWN
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 TOLD = "和您看到的不一样了"
@@ -60,7 +60,7 @@ def test_nobody_signs_minutes_that_were_corrected_while_they_read(inside, clock,
     council.close()
     council.draw()
     old = visits.opens("moderator", f"/sessions/{council.code}/minutes")
-    with act() as now:
+    with begin_write() as now:
         minutes_actions.suggest(council.member(3), council.session, 1, "会议晚开了五分钟。", now)
         minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
     told = visits.presses("moderator", old, "/sign", 409)
@@ -72,7 +72,7 @@ def test_nobody_signs_minutes_that_were_corrected_while_they_read(inside, clock,
 
 
 def amended(story: Story, proposal, title: str = "座椅和凉亭") -> None:
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title=title), now)
 
 
@@ -86,7 +86,7 @@ def amended(story: Story, proposal, title: str = "座椅和凉亭") -> None:
 )
 def test_a_word_on_one_text_is_not_kept_for_the_next(story, visits, who, page, end, typed) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ["risk"])
     amended(story, proposal, "座椅")
     old = visits.opens(who, f"/proposals/{proposal.code}/{page}")
@@ -96,7 +96,7 @@ def test_a_word_on_one_text_is_not_kept_for_the_next(story, visits, who, page, e
 
 def test_a_risk_is_assessed_of_the_text_that_was_read(story, visits) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ["risk"])
     old = visits.opens("worker1", f"/proposals/{proposal.code}/risk/assess")
     amended(story, proposal)
@@ -112,7 +112,7 @@ def test_a_form_given_back_for_a_mistake_is_still_about_what_it_was(story, visit
 
 
 def corrected(story: Story, proposal, **words: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         version_actions.correct(story.as_("resident01"), proposal, replace(TEXT, **words), now)
 
 
@@ -174,7 +174,7 @@ def test_a_program_that_names_no_page_means_what_is_there(story, visits) -> None
 
 
 def handed_in_again(works: Works, by: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         milestone = projects.milestone(works.project.id, 1)
         milestone_actions.inspect(works.as_(by), works.project, milestone, False, "少了一张", now)
     works.delivered(1)
@@ -240,7 +240,7 @@ def test_a_finding_is_not_answered_again_by_who_has_not_read_why_it_was_sent_bac
     finding = works.drawn().found()
     old = visits.opens("officer", f"/findings/{finding.code}")
     works.answered(finding)
-    with act() as now:
+    with begin_write() as now:
         finding_actions.send_back(works.as_(works.seated()[0]), finding, "还是松的", now)
     told_then_done(visits, "officer", old, "/answer", text="已经拧紧")
 

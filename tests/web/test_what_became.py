@@ -16,7 +16,7 @@ from micro_projects.community.files.preparing import prepare_photo, taken
 from micro_projects.db.postgresql import Unanswered
 from micro_projects.kernel import base32
 from micro_projects.neighbourhood.service_requests import visiting
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 LOST = OperationalError("COMMIT", {}, Unanswered())
 
@@ -32,7 +32,7 @@ def test_the_page_after_an_act(inside: Flask) -> None:
     inside.testing = False
     with inside.test_request_context("/"):
         assert "什么也没有改动" in page(inside, RuntimeError())
-        with act():
+        with begin_write():
             pass
         said = page(inside, RuntimeError())
         assert "已经保存" in said
@@ -66,8 +66,8 @@ def test_a_photo_stays_when_a_row_may_name_it(inside: Flask, error: Exception, s
     ("path", "typed"),
     [
         ("/sign-in", {"login": "resident01", "password": "不是这个密码"}),
-        ("/activate", {"code": base32.drawn(12)}),
-        ("/vote", {"code": base32.drawn(18)}),
+        ("/activate", {"code": base32.generate_code(12)}),
+        ("/vote", {"code": base32.generate_code(18)}),
         ("/account/phone", {"national_id": "NEW0000001", "phone": "13800000051"}),
     ],
 )

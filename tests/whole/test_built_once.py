@@ -12,7 +12,7 @@ import pytest
 from sqlalchemy import literal, select
 
 from micro_projects.db.expressions import in_or_below, starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.db.types import UtcDateTime
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding, OnRoll
@@ -122,8 +122,8 @@ def at_once(work, threads=8):
 
 def test_threads_that_name_a_part_for_the_first_time_together_mean_one_row():
     for number in range(60):
-        made = at_once(partial(another, Proposal, f"first named {number}"))
-        assert all(one is another(Proposal, f"first named {number}") for one in made)
+        made = at_once(partial(get_alias, Proposal, f"first named {number}"))
+        assert all(one is get_alias(Proposal, f"first named {number}") for one in made)
 
 
 def test_threads_that_use_an_alias_for_the_first_time_together_get_its_columns_not_the_tables():

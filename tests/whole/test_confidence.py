@@ -26,7 +26,7 @@ from micro_projects.neighbourhood.mediation.models import (
     MediationPart,
 )
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.routes import addresses
 
@@ -58,10 +58,10 @@ def tokens() -> tuple[str, str]:
 
 def test_whoever_holds_every_office_finds_nothing_on_any_page(app: Flask, founded: Founded) -> None:
     """One who is administrator, auditor, officer, worker and mediator at once, in the whole district."""
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
         for role in set(ROLES) - {"counsel"}:  # who answers the questions of residents
-            people_actions.hold(CLOCK_ACTOR, founded.district, person, role, since, None, now)
+            people_actions.add_role_holding(CLOCK_ACTOR, founded.district, person, role, since, None, now)
         mediation, question = tokens()
     client = signed_in(app, "resident50")
     client.inspect = False

@@ -10,7 +10,7 @@ from sqlalchemy import update
 
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.routes import addresses
 
@@ -25,7 +25,7 @@ OWN = ("/desk", "/account", "/account/data")
 
 
 def test_no_english_page_reads_a_places_chinese_name(app: Flask) -> None:
-    with app.app_context(), act():
+    with app.app_context(), begin_write():
         db.session.execute(update(Place).values(name=MARK + Place.name))
     clients = [app.test_client() for _ in READERS]
     for login, client in zip(READERS, clients, strict=True):

@@ -19,7 +19,7 @@ from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.people import People
 from support.routes import addresses
@@ -36,7 +36,7 @@ def hide_all(founded):
         told[said.text] = words.kind, said.url
         if queries.hidden(words.kind, [words.said_id]):
             continue
-        with act() as now:
+        with begin_write() as now:
             reporter = founded.actor(f"resident{51 + n % 10}", now)
             if reporter.id == said.author_id:
                 reporter = founded.actor("resident49", now)
@@ -79,10 +79,10 @@ def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, fo
 def test_whoever_holds_every_office_finds_them_nowhere(app, founded):
     with app.app_context():
         told = hide_all(founded)
-        with act() as now:
+        with begin_write() as now:
             person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
             for role in ROLES:
-                people_actions.hold(CLOCK_ACTOR, founded.district, person, role, since, None, now)
+                people_actions.add_role_holding(CLOCK_ACTOR, founded.district, person, role, since, None, now)
         logged = b"".join(db.session.scalars(select(ContentPart.body).where(ContentPart.body.is_not(None))))
         about = {url.split("#")[0].split("/")[2] for _, url in told.values()}
         codes = db.session.scalars(select(SubjectRow.code).where(SubjectRow.code.in_(about))).all()

@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal.disclosure_actions import D1_TEXT, SUPPLE
 from micro_projects.voting.results.actions import RESULT, RESULT_COUNCIL, RESULT_WITH_OFFICE
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.web.i18n.locale import in_english
-from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 
 @pytest.mark.parametrize(
@@ -67,5 +67,5 @@ def test_a_message_id_stored_by_an_older_release_still_reads_in_english(inside: 
 def test_a_motion_called_in_its_former_wording_is_still_due(year: int, same: bool) -> None:
     former = "同意按公布的规则包和日程，启动%(year)d年民生微实事周期。"
     item = AgendaItem(subject_id=1, text=former, text_facts='{"year":2026}', text_zh=former % {"year": 2026})
-    text = say(OPENING_MOTION, year=year)
+    text = build_message(OPENING_MOTION, year=year)
     assert is_among(item, [AgendaDue(Subject("cycle", 1), "FT-LH-2026", text, text)]) is same

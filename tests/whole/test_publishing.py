@@ -127,11 +127,11 @@ def views_within(transaction: str) -> set[str]:
 
 
 def _opens(node: ast.FunctionDef, transaction: str) -> bool:
-    """Whether it is opened here, or handed to what opens it; `handle_form` opens `act` when it is told nothing."""
+    """Whether it is opened here, or handed to what opens it; `handle_form` opens `begin_write` when it is told nothing."""
     return any(
         (isinstance(one, ast.Name) and one.id == transaction and isinstance(one.ctx, ast.Load))
         or (
-            transaction == "act"
+            transaction == "begin_write"
             and isinstance(one, ast.Call)
             and isinstance(one.func, ast.Name)
             and one.func.id == "handle_form"
@@ -142,7 +142,9 @@ def _opens(node: ast.FunctionDef, transaction: str) -> bool:
 
 
 def test_what_is_published_by_hand_is_shown_first() -> None:
-    unshown = {view for view in views_within("act") if view not in UNSHOWN and not view.startswith(LIVE)}
+    unshown = {
+        view for view in views_within("begin_write") if view not in UNSHOWN and not view.startswith(LIVE)
+    }
     assert not unshown, "use web.preview.publish, or name it with why"
 
 

@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 from flask import Flask
 
-from micro_projects.community.people.actions import hold
+from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.rules import ROLES
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.access import GUARDED, TABLE
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.routes import addresses
 from support.statements import SIGNED_IN, VISITOR, counted
@@ -135,10 +135,10 @@ def test_every_office_of_another_community_opens_no_more_than_a_resident(app: Fl
         return {endpoint for endpoint, path in here if client.get(path).status_code == 200}
 
     before = opened()
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
         for role in ROLES:
-            hold(CLOCK_ACTOR, founded.other, person, role, since, None, now)
+            add_role_holding(CLOCK_ACTOR, founded.other, person, role, since, None, now)
     assert len(before) > 80
     assert opened() - before == TELL_NOTHING | OF_NO_COMMUNITY
 

@@ -32,7 +32,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:
@@ -48,7 +48,7 @@ def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **o
         people.keep_address(by.id, ADDRESSES[one], typed, now)
     require(not channel or queries.address(by.id, channel), rules.NO_ADDRESS)
     db.session.merge(DeliveryChoice(person_id=by.id, channel=channel, least=least))
-    journal.write(by, "delivery.choose", None, now, channel=channel, least=least)
+    journal.write_audit_entry(by, "delivery.choose", None, now, channel=channel, least=least)
 
 
 def announce(
@@ -205,7 +205,7 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
     keys = queries.keys([code.activation.person_id for code in leaving])
     rows = []
     for activation, code in leaving:
-        said = say(CODE, until=activation.expires_at)
+        said = build_message(CODE, until=activation.expires_at)
         lines: list[canonical.Value] = [{"facts": said.kept(), "msgid": said.msgid, "url": ADDRESS}]
         key = f"{rules.ASKED if waited_for else ''}code-{activation.id}"
         row = _dispatch(key, activation.channel, lines, activation.expires_at, now)

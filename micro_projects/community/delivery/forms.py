@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, StringField
 from wtforms.validators import Optional, Regexp
 
-from micro_projects.web.forms import Form, at_most, narrow
+from micro_projects.web.forms import Form, at_most, to_half_width
 
 
 class Choose(Form):
@@ -20,7 +20,7 @@ class Choose(Form):
             at_most(200),
             Regexp(r"[^@\s<>,;]+@[^@\s<>,;]+\.[^@\s<>,;]+$", message=_l("请写成 name@example.cn 这样。")),
         ],
-        filters=[narrow],
+        filters=[to_half_width],
     )
     wecom = StringField(
         _l("企业微信账号"),

@@ -23,11 +23,11 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.concurrency_limit import seat
-from micro_projects.web.i18n.locale import binding
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.pdf import documents
-from micro_projects.web.pdf.render import drawn_code, typeset
+from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 
 def next_doors(announcement: Announcement) -> list[OnPaper]:
@@ -45,7 +45,7 @@ def next_doors(announcement: Announcement) -> list[OnPaper]:
 def said(announcement: Announcement, lang: str) -> str:
     """What people are told."""
     facts: Any = canonical.load(announcement.facts.encode())
-    return fill(announcement.msgid if lang == "zh" else _(announcement.msgid), facts, lang)
+    return format_message(announcement.msgid if lang == "zh" else _(announcement.msgid), facts, lang)
 
 
 def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> bytes:
@@ -53,11 +53,11 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
     names = paper_queries.names(told)
     doors = {one.door: one for one in told}.values()
     base = current_app.extensions["settings"].base_url
-    with binding():
+    with force_chinese():
         data = {
             **documents.frame(_("社区通知"), place.name, ""),
             "said": said(announcement, "zh"),
-            "square": drawn_code(f"{base}{announcement.url}"),
+            "square": draw_qr_code(f"{base}{announcement.url}"),
             "square_alt": _("打开这件事的页面的二维码"),
             "scan": _("家里人可以扫码看"),
             "ask": _("要办理、有不明白的，请到社区服务窗口：%(address)s", address=place.address or place.name)
@@ -67,7 +67,7 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
                 for one in doors
             ],
         }
-    with seat():
+    with acquire_slot():
         return typeset("notice_slips", data, dated=announcement.at)
 
 
@@ -83,14 +83,14 @@ def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnP
             "url": announcement.url,
         }
     ]
-    at, until = bulk.stored(now), bulk.stored(announcement.until)
+    at, until = bulk.encode_instant(now), bulk.encode_instant(announcement.until)
     common = rules.PAPER, canonical.dump(lines).decode(), at, until, "sent", 1, at, ""
     key = announcement.key
-    bulk.put(
+    bulk.insert_rows(
         Dispatch,
         "key person_id channel said at until state tries sent_at error",
         [(f"{key}-{one.person_id}-{rules.PAPER}", one.person_id, *common) for one in told],
     )
     about = db.session.get_one(SubjectRow, announcement.subject_id)
     ref = Subject(about.kind, about.id)
-    journal.write(by, "delivery.print", ref, now, occasion=announcement.key, people=len(told))
+    journal.write_audit_entry(by, "delivery.print", ref, now, occasion=announcement.key, people=len(told))

@@ -17,7 +17,7 @@ from micro_projects.community.people.models import Account, PersonSecret, RollEn
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 
 
@@ -62,7 +62,7 @@ def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
 
 def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
     """In the order in which somebody walks from door to door."""
-    grid = another(Place, "grid")
+    grid = get_alias(Place, "grid")
     query = chosen.with_only_columns(RollEntry.person_id, func.coalesce(grid.name, ""), RollEntry.household)
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
     rows = db.session.execute(query.add_columns(RollEntry.grid_id, RollEntry.id))

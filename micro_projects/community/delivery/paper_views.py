@@ -13,13 +13,13 @@ from micro_projects.community.delivery.blueprint import bp
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/delivery/<place>")
@@ -43,15 +43,15 @@ def print_slips(place: str) -> Any:
         told = paper.next_doors(about)
         require(told, rules.PRINTED_ALREADY)
         made = paper.slips(where, about, told)
-        with act() as at:
-            paper.note(me(), where, about, told, at)
+        with begin_write() as at:
+            paper.note(get_actor(), where, about, told, at)
         return _file(where, made)
     except Refused as refused:
-        return _page(where, lines(refused)), refused.refusal.status
+        return _page(where, format_refusal_lines(refused)), refused.refusal.status
 
 
 def _announcement(where: Place) -> Announcement:
-    return found(
+    return require_found(
         paper_queries.announcement(where.id, request.form.get("occasion", ""), now()), rules.NO_SUCH_OCCASION
     )
 
@@ -84,5 +84,5 @@ def _page(where: Place, extra: Sequence[str] = ()) -> str:
 
 def _mine(code: str) -> Place:
     place = places.place(code)
-    require(may(me(), "delivery.print", place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), "delivery.print", place.id, place.path), NOT_ALLOWED)
     return place

@@ -27,7 +27,7 @@ from micro_projects.community.people.models import (
 )
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 
 CODE = "code"
@@ -95,7 +95,7 @@ def replaced(letter_ids: Collection[int]) -> set[int]:
 
 @built_once
 def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
-    later = another(Letter, "later")
+    later = get_alias(Letter, "later")
     return (
         select(Letter.id, later.facts, Letter.facts)
         .join(

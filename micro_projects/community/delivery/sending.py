@@ -28,8 +28,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import fill
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import format_message
+from micro_projects.web.transactions import begin_write
 
 AT_ONCE = 100
 SIDE_BY_SIDE = 8
@@ -66,13 +66,13 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
     the same key, by which the provider knows them.
     """
     with app.app_context(), force_locale("zh"):
-        with act() as at:
+        with begin_write() as at:
             due = queries.due(at, AT_ONCE)
             taken = _take(due, at, app.extensions["settings"].base_url)
         if taken:
             with ThreadPoolExecutor(SIDE_BY_SIDE) as people:
                 answers = list(people.map(lambda one: _ask(channels, one), taken))
-            with act() as at:
+            with begin_write() as at:
                 tried = queries.by_ids([one.id for one in taken])
                 for one, no in zip(taken, answers, strict=True):
                     _note(tried[one.id], no, at)
@@ -181,7 +181,7 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
     if code and lines[0]["url"]:
         grouped = base32.grouped(code, GROUP)
         lines[0]["facts"]["code"], lines[0]["url"] = grouped, f"{lines[0]['url']}#{grouped}"
-    texts = [(fill(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
+    texts = [(format_message(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
     what = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
     return Message(_known_by(one), _(_SUBJECT) % {"what": what}, _fitted(one.channel, texts, base_url))
 

@@ -15,8 +15,8 @@ from micro_projects.community.delivery.forms import Choose
 from micro_projects.community.letters.rules import WEIGHTS
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 LOOK_BACK = timedelta(days=30)
@@ -27,13 +27,13 @@ MOST = 100
 @allow("delivery.choose")
 def choose() -> Any:
     """How somebody hears when they are not here."""
-    chosen, phone = queries.choice(me().id), queries.address(me().id, "sms")
+    chosen, phone = queries.choice(get_actor().id), queries.address(get_actor().id, "sms")
     open_ = [channel for channel in rules.CHANNELS if channel in queries.channels()]
     form = Choose(
         channel=chosen.channel if chosen.channel in open_ else "",
         least=chosen.least,
-        mail=queries.address(me().id, "mail") if "mail" in open_ else "",
-        wecom=queries.address(me().id, "wecom") if "wecom" in open_ else "",
+        mail=queries.address(get_actor().id, "mail") if "mail" in open_ else "",
+        wecom=queries.address(get_actor().id, "wecom") if "wecom" in open_ else "",
     )
     form.channel.choices = [
         *(SelectChoice(channel, _said(channel, phone)) for channel in open_ if channel != "sms" or phone),
@@ -43,7 +43,10 @@ def choose() -> Any:
 
     def page(refused: Refused | None) -> str:
         return render_template(
-            "community/delivery/choose.html", form=form, open=open_, extra=lines(refused) if refused else None
+            "community/delivery/choose.html",
+            form=form,
+            open=open_,
+            extra=format_refusal_lines(refused) if refused else None,
         )
 
     channel = form.channel.data or ""
@@ -52,7 +55,7 @@ def choose() -> Any:
     }
     return handle_form(
         form,
-        lambda at: actions.choose(me(), channel, form.least.data or 0, "", at, **typed),
+        lambda at: actions.choose(get_actor(), channel, form.least.data or 0, "", at, **typed),
         page,
         url_for("letters.inbox"),
     )
@@ -71,7 +74,7 @@ def _said(channel: str, phone: str) -> str:
 @allow("delivery.look")
 def log() -> Any:
     """What left the program in the last month where one is in office, and what did not arrive."""
-    since, held = now() - LOOK_BACK, me().paths("admin", "district")
+    since, held = now() - LOOK_BACK, get_actor().paths("admin", "district")
     paths = None if any(path.count("/") == 1 for path in held) else held  # the top has those on no roll too
     given_up = queries.given_up(since, MOST + 1, paths)
     return render_template(

@@ -15,10 +15,10 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 
-__all__ = ["Prepared", "discard", "keep", "prepare", "taken"]
+__all__ = ["Prepared", "attach_file", "discard", "prepare", "taken"]
 
 
-def keep(
+def attach_file(
     by: Actor,
     prepared: Prepared,
     ref: Subject | None,
@@ -54,7 +54,9 @@ def keep(
     db.session.add(row)
     db.session.flush()
     sha256 = prepared.sha256.hex()
-    journal.write(by, "files.keep", ref, now, place=place_id, file=row.id, sha256=sha256, public=public)
+    journal.write_audit_entry(
+        by, "files.keep", ref, now, place=place_id, file=row.id, sha256=sha256, public=public
+    )
     return row
 
 

@@ -25,8 +25,8 @@ from micro_projects.community.files.preparing import (
 )
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import preview
-from micro_projects.web.errors import line
-from micro_projects.web.forms import StopValidation, at_most, public
+from micro_projects.web.errors import format_refusal
+from micro_projects.web.forms import StopValidation, at_most, reject_personal_numbers
 
 
 class UploadField(FileField):  # type: ignore[misc]
@@ -61,7 +61,7 @@ class UploadField(FileField):  # type: ignore[misc]
         try:
             self.prepared = self._kept or self.prepares(self.data.stream)
         except Refused as refused:
-            raise StopValidation(line(refused)) from refused
+            raise StopValidation(format_refusal(refused)) from refused
         preview.keep_file(self.name, self.prepared.known())
 
     @property
@@ -99,7 +99,9 @@ class AltField(StringField):  # type: ignore[misc]
 
     def __init__(self, label: Any = None, *, of: str, **kwargs: Any) -> None:
         kwargs.setdefault("description", _l("用一句话写出照片拍的是什么，供读屏软件使用。"))
-        super().__init__(label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS), public], **kwargs)
+        super().__init__(
+            label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS), reject_personal_numbers], **kwargs
+        )
         self.of = of
         self._beside = kwargs.get("_form")
 
@@ -112,7 +114,7 @@ class AltField(StringField):  # type: ignore[misc]
     def pre_validate(self, form: Any) -> None:
         """Asked for together with the photo."""
         if form[self.of].data and not (self.data or "").strip():
-            raise StopValidation(line(Refused(rules.NO_ALT)))
+            raise StopValidation(format_refusal(Refused(rules.NO_ALT)))
 
 
 def drop(form: Any, *, again: bool = True) -> None:

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 PHOTO = "image/jpeg"
@@ -68,7 +68,7 @@ class File(Base):
 
 never_deleted("file")
 # What was uploaded stays what it is; only whether it is public may change, and only towards public.
-guard(
+add_check_trigger(
     "file_fixed",
     "file",
     when="UPDATE",

@@ -12,13 +12,13 @@ from sqlalchemy.orm import load_only
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import RoleHolding
-from micro_projects.community.people.queries import above
+from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.formatting import ZONE
 
 _EXPECTED = File.alt != rules.DESTROYED_ALT
@@ -27,7 +27,7 @@ _EXPECTED = File.alt != rules.DESTROYED_ALT
 
 def file(token: str) -> File:
     """The file of that token; refused (404) when there is none."""
-    return found(db.session.scalar(select(File).where(File.token == token)), rules.NO_FILE)
+    return require_found(db.session.scalar(select(File).where(File.token == token)), rules.NO_FILE)
 
 
 def is_named(token: str) -> bool:
@@ -46,7 +46,7 @@ def openable(token: str, by: Actor | None) -> File:
     What it belongs to may leave it to one person alone (call ``file_only_for``), though it was public.
     """
     row: File
-    row, only_for = found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
+    row, only_for = require_found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
     if only_for is not None:
         require(by is not None and by.person_id == only_for, rules.NO_FILE)
     else:
@@ -85,7 +85,7 @@ def _of_former_office(by: Actor, row: File) -> bool:
     query = (
         select(RoleHolding.id)
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(RoleHolding.person_id == by.person_id, Place.path.in_(above(row.path)))
+        .where(RoleHolding.person_id == by.person_id, Place.path.in_(list_ancestor_paths(row.path)))
         .where(RoleHolding.role.in_(rules.FOR_OTHERS - by.roles_in(row.path)))
         .where(RoleHolding.from_on <= day, RoleHolding.until_on >= day)
     )

@@ -11,7 +11,7 @@ from micro_projects.community.files.blueprint import bp
 from micro_projects.community.files.models import File
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 
 POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
 BRIEFLY = "private, max-age=600"
@@ -22,7 +22,7 @@ BRIEFLY = "private, max-age=600"
 @allow("files.read")
 def photo(token: str, width: int) -> Any:
     """A photo in one of its widths; for a withheld one, on whatever page it stood, a picture that says so."""
-    row = queries.openable(token, me_or_none())
+    row = queries.openable(token, get_actor_or_none())
     require(row.is_photo and width in rules.WIDTHS, rules.NO_FILE)
     return redirect(url_for("static", filename="img/withheld.svg")) if row.is_withheld else sent(row, width)
 
@@ -31,7 +31,7 @@ def photo(token: str, width: int) -> Any:
 @allow("files.read")
 def document(token: str) -> Any:
     """A document, to be saved: never opened inside our pages."""
-    row = queries.openable(token, me_or_none())
+    row = queries.openable(token, get_actor_or_none())
     require(not row.is_photo, rules.NO_FILE)
     return sent(row)
 

@@ -26,7 +26,7 @@ FEW = 5
 """Rows of the journal that wait for the session's next flush; more are written at once."""
 
 
-def write(
+def write_audit_entry(
     by: Actor, act: str, ref: Subject | None, at: datetime, *, on_behalf_of: int | None = None, **facts: Any
 ) -> None:
     """One journal row. `facts` hold codes, ids, numbers; never a name, a text, or a ballot's choice."""
@@ -42,8 +42,8 @@ def write_each(
         db.session.add_all(JournalEntry(**row) for row in rows)
         return
     db.session.flush()  # what was written before stands before
-    stored = {"at": bulk.stored(at)}
-    bulk.put(JournalEntry, " ".join(rows[0]), [tuple((row | stored).values()) for row in rows])
+    stored = {"at": bulk.encode_instant(at)}
+    bulk.insert_rows(JournalEntry, " ".join(rows[0]), [tuple((row | stored).values()) for row in rows])
 
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
@@ -93,7 +93,7 @@ def _flush_more_than_journal() -> None:
         session.flush()
 
 
-def move(
+def apply_transition(
     row: HasState,
     machine: Machine,
     act: str,

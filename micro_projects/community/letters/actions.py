@@ -25,7 +25,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence
 
 
-def send(
+def send_notification(
     people: Iterable[int | None], sentence: Sentence, url: str, now: datetime, *, at_once: bool = False
 ) -> None:
     """Put one message into each person's inbox, within the act that causes it; for many, right after it.
@@ -40,8 +40,8 @@ def press(people: Iterable[int | None], sentence: Sentence, url: str, now: datet
     """What anybody can cause again and again: at once, but for who has yet to open the like of the last day."""
     told = {one for one in people if one is not None}
     lately = queries.pressed_since(told, sentence.msgid, now - timedelta(days=1))
-    send(told - lately, sentence, url, now, at_once=True)
-    send(lately, sentence, url, now)
+    send_notification(told - lately, sentence, url, now, at_once=True)
+    send_notification(lately, sentence, url, now)
 
 
 def send_to_followers(ref: Subject, sentence: Sentence, now: datetime, *, told: Iterable[int] = ()) -> None:
@@ -131,7 +131,7 @@ _gathered: ContextVar[list[_Message] | None] = ContextVar("letters_together", de
 
 
 @contextmanager
-def together() -> Iterator[None]:
+def batch_notifications() -> Iterator[None]:
     """Around a part of an act that writes to many, to each something else: they are written at its end."""
     if _gathered.get() is not None:
         yield
@@ -172,7 +172,7 @@ def follow(by: Actor, subject: SubjectRow, now: datetime) -> None:
         return
     else:
         row.since, row.stopped_at = now, None
-    journal.write(by, "letters.follow", Subject(subject.kind, subject.id), now)
+    journal.write_audit_entry(by, "letters.follow", Subject(subject.kind, subject.id), now)
 
 
 def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
@@ -181,11 +181,11 @@ def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
     row = db.session.get(Follow, (by.id, subject.id))
     if row is not None and row.stopped_at is None:
         row.stopped_at = now
-        journal.write(by, "letters.unfollow", Subject(subject.kind, subject.id), now)
+        journal.write_audit_entry(by, "letters.unfollow", Subject(subject.kind, subject.id), now)
 
 
 def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
     """Make those follow whom it concerns (author, seconders), except who once followed or stopped."""
     known = set(db.session.scalars(select(Follow.person_id).where(Follow.subject_id == ref.id)))
-    new, since = sorted({p for p in people if p is not None} - known), bulk.stored(now)
-    bulk.put(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new])
+    new, since = sorted({p for p in people if p is not None} - known), bulk.encode_instant(now)
+    bulk.insert_rows(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new])

@@ -16,7 +16,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.kernel.actor import UNREAD, Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 MOVED = N_("您关注的提案《%(title)s》有新进展，请打开看看。")
 MENDED = N_("社区窗口更正了您在名册上的信息。不是您要求的，请马上告诉社区。")
@@ -31,22 +31,26 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> Non
 
 def mended(person_id: int, now: datetime) -> None:
     """Somebody else changed what the roll says of them."""
-    actions.send([person_id], say(MENDED), url_for("people.roll_check"), now, at_once=True)
+    actions.send_notification(
+        [person_id], build_message(MENDED), url_for("people.roll_check"), now, at_once=True
+    )
 
 
 def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
     """A notice about one or many subjects; whoever has a part in one has a message of the notice's own."""
-    with queries.followers_of([ref.id for ref in subjects]), actions.together():
+    with queries.followers_of([ref.id for ref in subjects]), actions.batch_notifications():
         concerned = [ref for ref in subjects if queries.followers(ref.id)]
         titles, parts = queries.titles(concerned), interested.of(concerned)
         for ref in concerned:
             told = parts.get(ref.id, ())
-            actions.send_to_followers(ref, say(ON_NOTICE, title=titles[ref.id]), now, told=told)
+            actions.send_to_followers(ref, build_message(ON_NOTICE, title=titles[ref.id]), now, told=told)
 
 
 def moved(proposal: Any, act: str, now: datetime) -> None:
     """A step of a proposal; its author has a message of the proposal's own."""
-    actions.send_to_followers(proposal.ref, say(MOVED, title=proposal.title), now, told=[proposal.author_id])
+    actions.send_to_followers(
+        proposal.ref, build_message(MOVED, title=proposal.title), now, told=[proposal.author_id]
+    )
 
 
 def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
@@ -72,6 +76,6 @@ LISTENS = (
     ("proposal_moved", "proposal", moved),
     ("proposal_parts", "proposal", follow_part),
     ("resident_mended", "person", mended),
-    ("letter", "person", actions.send),
+    ("letter", "person", actions.send_notification),
     ("signed_in", "person", waiting),
 )

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -77,7 +77,7 @@ class Follow(Base):
 
 
 never_deleted("letter")
-guard(
+add_check_trigger(
     "letter_fixed",
     "letter",
     when="UPDATE",

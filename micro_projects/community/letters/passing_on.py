@@ -35,6 +35,6 @@ def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
 def ask_workers(path: str, told: Iterable[tuple[Sentence, str]], now: datetime) -> None:
     """Each sentence, with where it leads, at once to the workers of a place."""
     workers = [one.person_id for one in people.holders(path, now, ["worker"])]
-    with actions.together():
+    with actions.batch_notifications():
         for sentence, url in told:
-            actions.send(workers, sentence, url, now, at_once=True)
+            actions.send_notification(workers, sentence, url, now, at_once=True)

@@ -19,7 +19,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
 
 
@@ -140,7 +140,7 @@ def pages(subject_ids: Collection[int]) -> dict[int, str]:
 def letter(person_id: int, letter_id: int) -> Letter:
     """One of a person's own messages; refused (404) when it is not theirs."""
     query = select(Letter).where(Letter.id == letter_id, Letter.person_id == person_id)
-    return found(db.session.scalar(query), rules.NO_LETTER)
+    return require_found(db.session.scalar(query), rules.NO_LETTER)
 
 
 _asked: ContextVar[Mapping[int, set[int]]] = ContextVar("followers_asked", default=MappingProxyType({}))
@@ -191,7 +191,7 @@ def _follows(person_id: int, subject_id: int) -> Select[int]:
 def followed_subject(kind: str, code: str) -> SubjectRow:
     """A subject that can be followed; refused (404) when there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
-    return found(db.session.scalar(query) if kind in rules.FOLLOWED else None, rules.NO_SUBJECT)
+    return require_found(db.session.scalar(query) if kind in rules.FOLLOWED else None, rules.NO_SUBJECT)
 
 
 def subject(subject_id: int) -> SubjectRow:

@@ -13,36 +13,40 @@ from micro_projects.community.letters.blueprint import bp
 from micro_projects.kernel.hooks import calls
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.converters import whole
+from micro_projects.web.context import get_actor
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/letters")
 @allow("letters.read")
 def inbox() -> Any:
     """A person's messages, newest first."""
-    rows = queries.inbox(me().id, paging.after_id(), paging.SIZE + 1)
+    rows = queries.inbox(get_actor().id, paging.after_id(), paging.SIZE + 1)
     shown = paging.page(rows, lambda row: row.id)
     return render_template(
-        "community/inbox.html", page=shown, text=_text, unread=queries.unread(me().id), after=paging.after()
+        "community/inbox.html",
+        page=shown,
+        text=_text,
+        unread=queries.unread(get_actor().id),
+        after=paging.after(),
     )
 
 
 def _text(row: queries.Shown) -> str:
-    return fill(_(row.msgid), row.facts, language())
+    return format_message(_(row.msgid), row.facts, language())
 
 
 @bp.post("/letters/<int:number>/open")
 @allow("letters.mark_read")
 def open_letter(number: int) -> Any:
     """Mark one read and go where it leads."""
-    with act() as now:
-        letter = queries.letter(me().id, number)
-        actions.mark_read(me(), letter, now)
+    with begin_write() as now:
+        letter = queries.letter(get_actor().id, number)
+        actions.mark_read(get_actor(), letter, now)
     if letter.url or letter.subject_id is None:
         return redirect(same_site(letter.url, url_for("letters.inbox")), 303)
     return redirect(_where(queries.subject(letter.subject_id)), 303)
@@ -53,8 +57,8 @@ def open_letter(number: int) -> Any:
 def read_all() -> Any:
     """Mark all read, up to the newest the page showed."""
     typed = request.form.get("up_to", "")
-    with act() as now:
-        actions.mark_all_read(me(), whole(typed) or 0, now)
+    with begin_write() as now:
+        actions.mark_all_read(get_actor(), parse_integer(typed) or 0, now)
     return redirect(url_for("letters.inbox"), 303)
 
 
@@ -62,9 +66,9 @@ def read_all() -> Any:
 @allow("letters.follow")
 def follow(kind: str, code: str) -> Any:
     """Follow a subject."""
-    with act() as now:
+    with begin_write() as now:
         subject = queries.followed_subject(kind, code)
-        actions.follow(me(), subject, now)
+        actions.follow(get_actor(), subject, now)
     return redirect(_back(subject), 303)
 
 
@@ -72,9 +76,9 @@ def follow(kind: str, code: str) -> Any:
 @allow("letters.unfollow")
 def unfollow(kind: str, code: str) -> Any:
     """Stop following a subject."""
-    with act() as now:
+    with begin_write() as now:
         subject = queries.followed_subject(kind, code)
-        actions.unfollow(me(), subject, now)
+        actions.unfollow(get_actor(), subject, now)
     return redirect(_back(subject), 303)
 
 

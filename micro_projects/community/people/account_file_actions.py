@@ -33,7 +33,9 @@ def take_up(
         if line not in held:
             if line.role not in UNNAMED:
                 actions.name_in_full(persons[line.same])
-            actions.hold(by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now)
+            actions.add_role_holding(
+                by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now
+            )
     return list(dict.fromkeys(persons.values()))
 
 

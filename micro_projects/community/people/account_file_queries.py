@@ -10,7 +10,7 @@ from sqlalchemy import select
 from micro_projects.community.people import queries
 from micro_projects.community.people.account_file import RoleLine
 from micro_projects.community.people.alike import may_be_one_name
-from micro_projects.community.people.identity import AT_ONCE, recognised
+from micro_projects.community.people.identity import AT_ONCE, match_people
 from micro_projects.community.people.models import Account, Person, RoleHolding
 from micro_projects.extensions import db
 from micro_projects.kernel.text import is_masked
@@ -35,7 +35,7 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
         name = real.get(person_id, shown)
         holders[tuple(of)].update(dict.fromkeys((person_id, (name, ""), (name, login)), person_id))
     found = {}
-    for line, known in zip(lines, recognised(lines), strict=True):
+    for line, known in zip(lines, match_people(lines), strict=True):
         who = known if line.national_id or line.phone else (line.name, line.login)
         if holder := holders[line.role, line.place_id, line.from_on, line.until_on].get(who):
             found[line] = holder

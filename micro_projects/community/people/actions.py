@@ -72,10 +72,10 @@ def password_fits(account: Account | None, password: str) -> bool:
 
 def note_attempt(login: str, address: str, now: datetime) -> None:
     """Remember a failed sign-in for the waiting rule."""
-    note_tries(attempt_keys(login, address), now)
+    record_attempts(attempt_keys(login, address), now)
 
 
-def note_tries(keys: Iterable[bytes], now: datetime) -> None:
+def record_attempts(keys: Iterable[bytes], now: datetime) -> None:
     """Remember a try of anything that `rules.wait` limits, under each of its keys; some old ones go."""
     old = select(SignInAttempt.id).where(SignInAttempt.at < now - rules.WINDOW).order_by(SignInAttempt.at)
     db.session.execute(
@@ -92,7 +92,7 @@ def attempt_keys(login: str, address: str) -> list[bytes]:
 
 def signed_in(by: Actor, now: datetime) -> None:
     """A sign-in, journalled."""
-    journal.write(by, "people.sign_in", None, now)
+    journal.write_audit_entry(by, "people.sign_in", None, now)
 
 
 def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -> None:
@@ -101,7 +101,7 @@ def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -
     account.password_hash = new_hash
     account.epoch += 1
     ending.end_codes([account.person_id], now)
-    journal.write(by, "people.change_password", None, now)
+    journal.write_audit_entry(by, "people.change_password", None, now)
 
 
 def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **fields: str) -> Person:
@@ -128,7 +128,7 @@ def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **
                     blind_index=None if kind == "name" else vault.index(kind, value),
                 )
             )
-    journal.write(by, "people.add_person", None, now, person=person.id)
+    journal.write_audit_entry(by, "people.add_person", None, now, person=person.id)
     return person
 
 
@@ -186,7 +186,7 @@ def make_account(
     db.session.add(account)
     if password_hash:
         ending.end_codes([person.id], now)
-    journal.write(by, "people.add_account", None, now, on_behalf_of=person.id, place=place_id)
+    journal.write_audit_entry(by, "people.add_account", None, now, on_behalf_of=person.id, place=place_id)
     return account
 
 
@@ -212,7 +212,9 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
     account.epoch += 1
     ending.end_codes([account.person_id], now)
     forget_two_step(account.person_id)  # who lost the phone as well comes to the same counter
-    journal.write(by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id)
+    journal.write_audit_entry(
+        by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id
+    )
     calls.emit("password_reset", "person", account.person_id, place, now)
 
 
@@ -234,10 +236,10 @@ def give_role(
     require(until_on is None or until_on >= from_on, rules.WRONG_TERM)
     if role not in rules.UNNAMED:
         name_in_full(person_id)
-    return hold(by, place.id, person_id, role, from_on, until_on, now)
+    return add_role_holding(by, place.id, person_id, role, from_on, until_on, now)
 
 
-def hold(
+def add_role_holding(
     by: Actor, place_id: int, person_id: int, role: str, from_on: date, until_on: date | None, now: datetime
 ) -> RoleHolding:
     """Write a holding: for `give_role`, and for packages whose own acts make supervisors and contractors."""
@@ -246,7 +248,7 @@ def hold(
     )
     db.session.add(holding)
     ending.after_new_role(person_id, now)
-    journal.write(by, "people.give_role", None, now, person=person_id, role=role, place=place_id)
+    journal.write_audit_entry(by, "people.give_role", None, now, person=person_id, role=role, place=place_id)
     calls.emit("role_given", "person", holding, now)
     return holding
 
@@ -264,7 +266,7 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
         alone = office_queries.first_day_alone(holding, left, before)
         require(alone is None, rules.LAST_ADMINISTRATOR, day=alone)
     holding.until_on = on
-    journal.write(
+    journal.write_audit_entry(
         by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id
     )
     calls.emit("role_ended", "person", holding, now)

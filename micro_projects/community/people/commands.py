@@ -40,7 +40,7 @@ from micro_projects.tables.rows import Fault
 from micro_projects.web.context import now
 from micro_projects.web.import_feedback import TOLD, note, told_in
 from micro_projects.web.import_feedback import fault as said
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 MOST_SLIPS = 2_000
 """In the file of ``people slips``, which is typeset in memory."""
@@ -172,7 +172,7 @@ def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_pass
     for turn in account_file.in_turns(lines):
         passwords = {line.login: _password() for line in turn if line.login and with_passwords}
         hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
-        with act() as at:
+        with begin_write() as at:
             everybody += account_file_actions.take_up(CLOCK_ACTOR, turn, hashes, at, there)
         made = queries.taken(list(passwords))
         for login, password in passwords.items():
@@ -212,7 +212,7 @@ def _print_slips(place: Place, person_ids: list[int], to: Path) -> None:
         file.write(made)
     codes_of = list(drawn.items())
     for start in range(0, len(codes_of), AT_ONCE):
-        with act() as at:
+        with begin_write() as at:
             activating.put_in_force(CLOCK_ACTOR, place.id, dict(codes_of[start : start + AT_ONCE]), at)
     click.echo(f"{len(drawn)} slips in {to}: print them, hand them out, delete the file", err=True)
 
@@ -226,7 +226,7 @@ def join_people(kept: str, double: str) -> None:
 
     Look at the documents first. Whoever holds a role or took part in something is the one to keep.
     """
-    with act() as at:
+    with begin_write() as at:
         twice = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
     click.echo(f"{double} is {kept} now")
     _say([f"still twice on the frozen roll of {code}: tell its workers to give one ballot" for code in twice])
@@ -247,7 +247,7 @@ def reset(login: str) -> None:
         sys.exit(2)
     password = _password()
     new_hash = actions.hash_password(password)
-    with act() as at:
+    with begin_write() as at:
         actions.set_anew(CLOCK_ACTOR, db.session.get_one(Place, where[0]), account, new_hash, at)
     click.echo(f"login,password\n{account.login},{password}")
 

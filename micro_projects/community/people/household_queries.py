@@ -7,13 +7,13 @@ from collections.abc import Collection, Sequence
 from sqlalchemy import Select, select
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:
     """Who lives with one of them."""
-    mine, theirs = another(RollEntry, "mine"), another(RollEntry, "theirs")
+    mine, theirs = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
     return (
         select(theirs.person_id)
         .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))

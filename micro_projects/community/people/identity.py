@@ -14,7 +14,7 @@ from micro_projects.community.people.activation.queries import administered
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.people.roll.clue_rules import part_of
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.tables.kinds import compact, telephone
@@ -41,7 +41,7 @@ class Newcomer(NamedTuple):
     phone: str = ""
 
 
-def recognised(said: Sequence[Said]) -> list[int | None]:
+def match_people(said: Sequence[Said]) -> list[int | None]:
     """The person each of them is, in order; None for who is new. Three statements for each 500.
 
     Two numbers are two people, whatever else is alike: without a number, telephone and name must both fit one person.
@@ -65,7 +65,7 @@ def by_phone(said: Sequence[Said | None]) -> list[int | None]:
 def _by_phone(said: Sequence[Said]) -> list[int | None]:
     vault = queries.vault()
     forms = [{vault.index("phone", form) for form in phone_forms(one.phone)} for one in said]
-    number = another(PersonSecret, "number")
+    number = get_alias(PersonSecret, "number")
     numbered = exists().where(number.person_id == PersonSecret.person_id, number.kind == "national_id")
     query = select(PersonSecret.blind_index, PersonSecret.person_id, numbered).where(
         PersonSecret.kind == "phone", PersonSecret.blind_index.in_(set().union(*forms))
@@ -101,7 +101,7 @@ def phone_forms(phone: str) -> set[str]:
 
 def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -> int:
     """The person they are; somebody new is made. Who takes a public office is named `in_full` from then on."""
-    person_id = recognised([said])[0]
+    person_id = match_people([said])[0]
     if person_id is None:
         return actions.add_person(
             by, said.name, now, in_full=in_full, national_id=said.national_id, phone=said.phone

@@ -20,7 +20,7 @@ from micro_projects.community.people.roll import clues
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 
 MOVED = ("national_id", *CONTACTS)
 REASON = N_("重复登记，已合并")
@@ -115,12 +115,14 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     if account is not None and account.closed_at is None:
         account.closed_at, account.epoch = now, account.epoch + 1
     ending.end_codes([double.id], now)
-    journal.write(by, "people.join", None, now, person=kept.id, double=double.id)
+    journal.write_audit_entry(by, "people.join", None, now, person=kept.id, double=double.id)
     return twice
 
 
 def _may_go(person_id: int, now: datetime) -> bool:
-    return not found(queries.actor(person_id, now), rules.NO_PERSON).holdings and not has_acted(person_id)
+    return not require_found(queries.actor(person_id, now), rules.NO_PERSON).holdings and not has_acted(
+        person_id
+    )
 
 
 def _frozen_on(person_id: int) -> dict[str, Frozen]:
@@ -172,7 +174,7 @@ def _enrol(kept: int, double: int, now: datetime) -> None:
 def _hand_over(kept: int, double: int) -> None:
     """What is known of the double and not of the other, sealed for that one; the double keeps the name alone."""
     vault = queries.vault()
-    key, old = found(queries.key_of(kept), rules.NO_PERSON), queries.key_of(double)
+    key, old = require_found(queries.key_of(kept), rules.NO_PERSON), queries.key_of(double)
     there = set(db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == kept)))
     own = PersonSecret.person_id == double
     rows = db.session.scalars(select(PersonSecret).where(own, PersonSecret.kind.in_(MOVED))).all()

@@ -38,7 +38,7 @@ def keep(data: str, purpose: str) -> str:
     return token
 
 
-def take(token: str, purpose: str) -> str:
+def load_pending_file(token: str, purpose: str) -> str:
     """The file of a token; refused when it is gone or was kept for something else."""
     from cryptography.exceptions import InvalidTag
 
@@ -53,11 +53,11 @@ def take(token: str, purpose: str) -> str:
         raise Refused(PENDING_GONE) from wrong
 
 
-def brought(field: FileField, purpose: str) -> tuple[bytes, str]:
+def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
     """The file just chosen, rows pasted instead, or what was brought before; kept until it is used, with its token."""
     token, pasted = request.form.get("token", ""), request.form.get("pasted", "")
     if token and not field.data and not pasted:
-        return take(token, purpose).encode("latin-1"), token
+        return load_pending_file(token, purpose).encode("latin-1"), token
     data: bytes = field.data.stream.read(tables.LARGEST + 1) if field.data else pasted.encode()
     return data, keep(data.decode("latin-1"), purpose)
 

@@ -44,12 +44,12 @@ from micro_projects.community.people.term_queries import open_holding as open_ho
 from micro_projects.community.people.term_queries import terms_in as terms_in
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.query_cache import another, as_text, built_once
+from micro_projects.db.query_cache import as_text, built_once, get_alias
 from micro_projects.db.transactions import read_alone
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.formatting import ZONE
 
 __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"]
@@ -170,7 +170,7 @@ class Holder(NamedTuple):
 
 def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Holder]:
     """Who holds roles in the place of `path` or above it, now."""
-    asked = _holders(now.astimezone(ZONE).date(), above(path), list(roles), every=not roles)
+    asked = _holders(now.astimezone(ZONE).date(), list_ancestor_paths(path), list(roles), every=not roles)
     return [Holder(*row) for row in db.session.execute(*asked)]
 
 
@@ -196,7 +196,7 @@ def _holders(
     )
 
 
-def above(path: str) -> list[str]:
+def list_ancestor_paths(path: str) -> list[str]:
     """The paths of a place and of all above it, top first."""
     parts = path.rstrip("/").split("/")
     return ["/".join(parts[: n + 1]) + "/" for n in range(len(parts))]
@@ -242,7 +242,7 @@ def entry_of(person_id: int) -> RollEntry | None:
 
 def by_token(token: str) -> Person:
     """The person of an address; refused (404) when there is none."""
-    return found(db.session.scalar(select(Person).where(Person.token == token)), NO_PERSON)
+    return require_found(db.session.scalar(select(Person).where(Person.token == token)), NO_PERSON)
 
 
 def persons(person_ids: Sequence[int]) -> Sequence[Person]:
@@ -285,7 +285,7 @@ def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
 
 def holding(holding_id: int) -> RoleHolding:
     """One term; refused (404) when there is none."""
-    return found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
+    return require_found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
 
 
 @unpacks_until("login")
@@ -303,7 +303,7 @@ class Listed(NamedTuple):
 def listed(code: str, place_id: int) -> Listed:
     """An entry in force of a community's roll; refused (404) when there is none."""
     row = db.session.execute(*_select_listed(code, place_id)).first()
-    return Listed(*found(row, NO_ENTRY))
+    return Listed(*require_found(row, NO_ENTRY))
 
 
 @built_once
@@ -334,7 +334,7 @@ def my_entry(person_id: int) -> MyEntry | None:
 
 @built_once
 def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
-    community, grid = another(Place, "community"), another(Place, "grid")
+    community, grid = get_alias(Place, "community"), get_alias(Place, "grid")
     return (
         select(community.name, community.code, grid.name, RollEntry.household, RollEntry.added_at)
         .join(community, community.id == RollEntry.place_id)

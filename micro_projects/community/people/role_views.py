@@ -14,23 +14,23 @@ from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import may_be_one_name
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
-from micro_projects.community.people.identity import Newcomer, person_for, recognised
+from micro_projects.community.people.identity import Newcomer, match_people, person_for
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.own_data.actions import close_account_for, require_closable
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.kernel.text import told_apart
 from micro_projects.tables import kinds
-from micro_projects.tables.columns import Written, Wrong
+from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 LEAST_DIGITS = 5
 """Any document's number has so many; an account mistyped has fewer, makes nobody new and is not kept."""
@@ -40,7 +40,7 @@ LEAST_DIGITS = 5
 @allow("people.give_role")
 def administration() -> Any:
     """The places one administers; a community's page leads on to its grids."""
-    paths = [h.path for h in me().holdings if h.role == "admin"]
+    paths = [h.path for h in get_actor().holdings if h.role == "admin"]
     return render_template("community/people/administration.html", places=places.below(paths, grids=False))
 
 
@@ -68,7 +68,7 @@ def _page(place: Place, **forms: Any) -> str:
         roles=rules.ROLES,
         extra=forms.get("extra", {}),
         sends=codes.open_channels(),
-        without=len(codes.own_officials(me(), place.path, now())),
+        without=len(codes.own_officials(get_actor(), place.path, now())),
         helped=_helped(place, terms),
         conflicts=format_warnings(list_conflicts([place.path]), now()),
         **made,
@@ -78,7 +78,7 @@ def _page(place: Place, **forms: Any) -> str:
 def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
     """The tokens of those holders whom the reader may let into their account."""
     people = codes.of_tokens([one.token for one in terms])
-    return {people[one] for one in codes.helped_by(me(), place.path, list(people), now())}
+    return {people[one] for one in codes.helped_by(get_actor(), place.path, list(people), now())}
 
 
 @bp.post("/people/<place>/give")
@@ -89,9 +89,15 @@ def give_role(place: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.give_role(
-            me(), found_place, _who(form, at), form.role.data, form.from_on.data, form.until_on.data, at
+            get_actor(),
+            found_place,
+            _who(form, at),
+            form.role.data,
+            form.from_on.data,
+            form.until_on.data,
+            at,
         ),
-        lambda refused: _page(found_place, giving=form, extra={"giving": lines(refused)}),
+        lambda refused: _page(found_place, giving=form, extra={"giving": format_refusal_lines(refused)}),
         lambda _: _back(found_place),
     )
 
@@ -102,14 +108,14 @@ def _who(form: GiveRole, at: datetime) -> int:
     if account is not None:
         return _named(account.person_id, form.name.data or "")
     try:
-        number = kinds.IDENTITY.read(form.login.data, Written(str(form.login.label.text), typed=True))
-        phone = kinds.PHONE.read(form.phone.data or "", Written(str(form.phone.label.text), typed=True))
-    except Wrong as wrong:
+        number = kinds.IDENTITY.read(form.login.data, ColumnFormat(str(form.login.label.text), typed=True))
+        phone = kinds.PHONE.read(form.phone.data or "", ColumnFormat(str(form.phone.label.text), typed=True))
+    except CellError as wrong:
         raise Refused(rules.NO_ACCOUNT) from wrong
     said = Newcomer(form.name.data or "", number, phone)
     if said.name and sum(char.isdigit() for char in number) >= LEAST_DIGITS:
-        return _named(person_for(me(), said, at), said.name)
-    return _named(found(recognised([said])[0], rules.WHO_IS_IT), said.name)
+        return _named(person_for(get_actor(), said, at), said.name)
+    return _named(require_found(match_people([said])[0], rules.WHO_IS_IT), said.name)
 
 
 def _named(person_id: int, name: str) -> int:
@@ -126,8 +132,10 @@ def end_role(place: str) -> Any:
     form.holding.choices = _choices(term_queries.terms_in(found_place.id, now()))
     return handle_form(
         form,
-        lambda at: actions.end_role(me(), found_place, queries.holding(form.holding.data), form.on.data, at),
-        lambda refused: _page(found_place, ending=form, extra={"ending": lines(refused)}),
+        lambda at: actions.end_role(
+            get_actor(), found_place, queries.holding(form.holding.data), form.on.data, at
+        ),
+        lambda refused: _page(found_place, ending=form, extra={"ending": format_refusal_lines(refused)}),
         lambda _: _back(found_place),
     )
 
@@ -139,12 +147,12 @@ def close_account(place: str) -> Any:
     found_place, form = _mine(place), CloseAccount(prefix="closing")
 
     def page(refused: Refused | None) -> str:
-        return _page(found_place, closing=form, extra={"closing": lines(refused)})
+        return _page(found_place, closing=form, extra={"closing": format_refusal_lines(refused)})
 
     if token := request.form.get("person"):
         return handle_form(
             None,
-            lambda at: close_account_for(me(), found_place, queries.by_token(token).id, at),
+            lambda at: close_account_for(get_actor(), found_place, queries.by_token(token).id, at),
             page,
             url_for("people.place_roles", place=found_place.code, closed=1),
         )
@@ -157,7 +165,7 @@ def close_account(place: str) -> Any:
 
 
 def _whose(place: Place, person_id: int) -> str:
-    require_closable(me(), place, person_id, now())
+    require_closable(get_actor(), place, person_id, now())
     return render_template(
         "community/people/close_account.html",
         place=place,
@@ -172,10 +180,10 @@ def _known(typed: str) -> int:
     if (account := queries.account(typed)) is not None:
         return account.person_id
     try:
-        number = kinds.IDENTITY.read(typed, Written("", typed=True))
-    except Wrong as wrong:
+        number = kinds.IDENTITY.read(typed, ColumnFormat("", typed=True))
+    except CellError as wrong:
         raise Refused(rules.NO_ACCOUNT) from wrong
-    return found(queries.person_with("national_id", number), rules.NO_ACCOUNT)
+    return require_found(queries.person_with("national_id", number), rules.NO_ACCOUNT)
 
 
 @bp.post("/people/<place>/accounts")
@@ -185,9 +193,9 @@ def add_account(place: str) -> Any:
     found_place, form = _mine(place), AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
-    with act() as at:
+    with begin_write() as at:
         actions.open_account(
-            me(), found_place, form.name.data, form.login.data, new_hash, at, in_full=form.in_full.data
+            get_actor(), found_place, form.name.data, form.login.data, new_hash, at, in_full=form.in_full.data
         )
     return _back(found_place)
 
@@ -199,9 +207,9 @@ def reset_password(place: str) -> Any:
     found_place, form = _mine(place), ResetAccount(prefix="resetting")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
-    with act() as at:
-        account = found(queries.account(form.login.data), rules.NO_SUCH_LOGIN)
-        actions.reset_password(me(), found_place, account, new_hash, at)
+    with begin_write() as at:
+        account = require_found(queries.account(form.login.data), rules.NO_SUCH_LOGIN)
+        actions.reset_password(get_actor(), found_place, account, new_hash, at)
     return _back(found_place)
 
 
@@ -218,5 +226,5 @@ def _back(place: Place) -> Any:
 
 def _mine(code: str) -> Place:
     place = places.place(code)
-    require(may(me(), "people.give_role", place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), "people.give_role", place.id, place.path), NOT_ALLOWED)
     return place

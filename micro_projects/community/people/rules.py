@@ -141,7 +141,7 @@ FORGOTTEN = 500
 WINDOW = timedelta(minutes=15)
 
 
-def wait(attempts: list[datetime], now: datetime, most: int = ATTEMPTS) -> int:
+def compute_wait_minutes(attempts: list[datetime], now: datetime, most: int = ATTEMPTS) -> int:
     """Minutes to wait before the next try: 0 while fewer than `most` failed in the last `WINDOW`."""
     recent = sorted(a for a in attempts if a > now - WINDOW)
     if len(recent) < most:

@@ -16,10 +16,10 @@ from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.logout_marker import leave_for
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/sign-in")
@@ -45,7 +45,7 @@ def sign_in_post() -> Any:
     try:
         account = _checked(form)
     except Refused as refused:
-        form.password.errors = lines(refused)
+        form.password.errors = format_refusal_lines(refused)
         return _sign_in_page(form), refused.refusal.status
     if queries.has_two_step(account.person_id):
         return two_step_views.ask_code(account, form.next.data)
@@ -72,25 +72,25 @@ def account() -> Any:
     """One's own account: roles, roll entry, password."""
     form = ChangePassword()
     if form.validate_on_submit():
-        own = db.session.get_one(Account, me().id)
+        own = db.session.get_one(Account, get_actor().id)
         if wrong := two_step_views.not_own_password(own, form.old.data):
             form.old.errors = wrong
         elif not rules.strong(form.new.data):
-            form.new.errors = lines(Refused(rules.WEAK_PASSWORD))
+            form.new.errors = format_refusal_lines(Refused(rules.WEAK_PASSWORD))
         else:
             new_hash = actions.hash_password(form.new.data)
-            with act() as at:
-                actions.change_password(me(), own, new_hash, at)
+            with begin_write() as at:
+                actions.change_password(get_actor(), own, new_hash, at)
             login_user(SignedIn(current_user.full, own.epoch, current_user.two_steps))
             return redirect(url_for("people.account", changed=1), 303)
-    holdings = queries.holdings(me().id, now())
+    holdings = queries.holdings(get_actor().id, now())
     page = render_template(
         "community/people/account.html",
         form=form,
         holdings=holdings,
         roles=rules.ROLES,
-        entry=queries.my_entry(me().id),
-        two_step=queries.has_two_step(me().id),
+        entry=queries.my_entry(get_actor().id),
+        two_step=queries.has_two_step(get_actor().id),
         changed=request.args.get("changed"),
     )
     return page, 422 if form.errors else 200

@@ -49,7 +49,7 @@ def add_place(
     )
     db.session.add(place)
     db.session.flush()
-    journal.write(by, "places.add", None, now, place=place.id)
+    journal.write_audit_entry(by, "places.add", None, now, place=place.id)
     return place
 
 
@@ -63,7 +63,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     before = db.session.scalar(select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1))
     # numbered here: a sequence would not give the number again that a preview showed
     version = CalendarVersion(id=(before or 0) + 1, made_at=now, zone=str(ZONE))
-    bulk.numbers(CalendarVersion, 1)  # the sequence keeps up, for machines of the release before
+    bulk.reserve_ids(CalendarVersion, 1)  # the sequence keeps up, for machines of the release before
     db.session.add(version)
     db.session.flush()
     firsts = {line.on.year: line for line in reversed(lines)}
@@ -81,7 +81,9 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     )
     if before is not None:
         _keep(before, version.id, years)
-    journal.write(by, "places.import_calendar", None, now, version=version.id, years=sorted(years))
+    journal.write_audit_entry(
+        by, "places.import_calendar", None, now, version=version.id, years=sorted(years)
+    )
     db.session.flush()
     top = db.session.scalars(
         select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)

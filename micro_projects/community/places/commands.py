@@ -20,7 +20,7 @@ from micro_projects.community.places import (
 )
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web import import_feedback as said
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @click.group()
@@ -57,7 +57,7 @@ def import_calendar(
     if check:
         return
     lines = [actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in changes.days]
-    with act() as at:
+    with begin_write() as at:
         version = actions.import_calendar(CLOCK_ACTOR, lines, at)
     years = sorted({d.on.year for d in days})
     click.echo(f"calendar edition {version.id}: {', '.join(map(str, years))}")
@@ -103,7 +103,7 @@ def import_map(community: str, file: Path) -> None:
     with file.open("rb") as opened:
         data = opened.read(map_rules.LARGEST + 1)
     checked = map_rules.read(data, {grid.code for grid in queries.grids(found.id)})
-    with act() as at:
+    with begin_write() as at:
         row = map_actions.put_map(CLOCK_ACTOR, found, checked, at)
     click.echo(f"map of {found.code}, edition {row.edition}: {len(checked.grids)} grids")
 

@@ -35,5 +35,5 @@ def put_map(by: Actor, community: Place, map_: Map, now: datetime) -> PlaceMap:
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "places.import_map", None, now, place=community.id, edition=row.edition)
+    journal.write_audit_entry(by, "places.import_map", None, now, place=community.id, edition=row.edition)
     return row

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 LEVELS = ("district", "subdistrict", "community", "grid")
@@ -96,7 +96,7 @@ class CalendarDay(Base):
 for table in ("place_map", "calendar_version", "calendar_year", "calendar_day"):
     append_only(table)
 never_deleted("place")
-guard(
+add_check_trigger(
     "place_map_of_community",
     "place_map",
     when="INSERT",

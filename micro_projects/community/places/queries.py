@@ -18,9 +18,9 @@ from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.community.places.naming import Key
 from micro_projects.db.expressions import in_or_below, starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.kernel.text import told_apart
 from micro_projects.web.formatting import ZONE
 
@@ -34,7 +34,7 @@ SEVERAL_PLACES = Refusal(
 
 def place(code: str) -> Place:
     """The place of that code; refused (404) when there is none."""
-    return found(_of_code(code), NO_PLACE)
+    return require_found(_of_code(code), NO_PLACE)
 
 
 def _of_code(code: str) -> Place | None:
@@ -66,7 +66,7 @@ def _at(path: str) -> Select[Place]:
 def community(code: str) -> Place:
     """The community of that code; refused (404) for any other place."""
     there = _of_code(code)
-    return found(there if there and there.level == "community" else None, NO_PLACE)
+    return require_found(there if there and there.level == "community" else None, NO_PLACE)
 
 
 def by_names() -> dict[Key, Place]:
@@ -84,7 +84,7 @@ def named(typed: str, level: str = "community") -> Place:
     fits = [every[key] for key in naming.found(typed, {key: row.code for key, row in every.items()})]
     fits = [row for row in fits if level in ("", row.level)]
     require(len(fits) < 2, SEVERAL_PLACES, codes="、".join(row.code for row in fits))
-    return found(fits[0] if fits else None, NO_PLACE)
+    return require_found(fits[0] if fits else None, NO_PLACE)
 
 
 def district() -> Place | None:
@@ -144,7 +144,7 @@ def ids_within(paths: Iterable[Any]) -> Select[int]:
 
 def subjects_below(kind: str, paths: Iterable[Any]) -> Select[int]:
     """Their subjects of a kind that belongs to no grid; no other place's are read."""
-    its = another(SubjectRow, "at or below")
+    its = get_alias(SubjectRow, "at or below")
     return select(its.id).where(its.place_id.in_(ids_within(paths)), its.kind == kind).correlate(None)
 
 

@@ -10,11 +10,11 @@ from micro_projects.community.places import map_actions, map_queries, map_rules,
 from micro_projects.community.places.blueprint import bp
 from micro_projects.community.places.forms import ImportMap
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -28,7 +28,7 @@ def map_page(place: str) -> Any:
         place=community,
         map=map_queries.in_force(community.id),
         editions=map_queries.all_editions(community.id),
-        may_import=may(me_or_none(), "places.import_map", community.id, community.path),
+        may_import=may(get_actor_or_none(), "places.import_map", community.id, community.path),
         done=request.args.get("done", type=int),
     )
 
@@ -37,7 +37,7 @@ def map_page(place: str) -> Any:
 @allow("places.map")
 def map_picture(place: str) -> Response:
     """The drawing alone, for a picture that can be pressed. Kept by the browser until it is asked in other words."""
-    shown = found(map_queries.in_force(queries.community(place).id), map_queries.NO_MAP)
+    shown = require_found(map_queries.in_force(queries.community(place).id), map_queries.NO_MAP)
     answer = make_response(render_template("community/map.svg", map=shown))
     answer.mimetype = "image/svg+xml"
     answer.vary.add("Cookie")
@@ -50,7 +50,7 @@ def map_picture(place: str) -> Response:
 @allow("places.map")
 def map_file(place: str) -> Response:
     """The map as data."""
-    written = found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
+    written = require_found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
     answer = Response(written, mimetype="application/geo+json")
     save_as(answer, f"{place}.geojson")
     return answer
@@ -84,7 +84,7 @@ def look_at_map(place: str) -> Any:
     try:
         checked = _read(community, form)
     except Refused as refused:
-        form.file.errors = lines(refused)
+        form.file.errors = format_refusal_lines(refused)
         return _upload_page(community, form), refused.refusal.status
     return render_template(
         "community/map_look.html",
@@ -109,12 +109,12 @@ def import_map_post(place: str) -> Any:
     written = request.form.get("written", "")
 
     def page(refused: Refused | None) -> Any:
-        form.file.errors = lines(refused) or form.file.errors
+        form.file.errors = format_refusal_lines(refused) or form.file.errors
         return _upload_page(community, form)
 
     return handle_form(
         None if written else form,
-        lambda at, checked: map_actions.import_map(me(), community, checked, at),
+        lambda at, checked: map_actions.import_map(get_actor(), community, checked, at),
         page,
         lambda row: url_for("places.map_page", place=community.code, done=row.edition),
         ahead=lambda: _read(community, form, written),
@@ -129,5 +129,5 @@ def _upload_page(community: Place, form: ImportMap) -> str:
 
 def _kept_by_me(code: str) -> Place:
     community = queries.community(code)
-    require(may(me(), "places.import_map", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "places.import_map", community.id, community.path), NOT_ALLOWED)
     return community

@@ -15,7 +15,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
 
-def may_say(
+def enforce_posting_limit(
     by: Actor, place_id: int, path: str, now: datetime, pack: Pack, *, speaker: int | None = None
 ) -> None:
     """Refuse whoever said the pack's `said_per_hour` things within the last hour, of all kinds together.
@@ -34,7 +34,7 @@ def keep_pace(speaker: int, pack: Pack, now: datetime) -> None:
     require(again is None, rules.TOO_MANY, most=pack.said_per_hour, opens=again)
 
 
-def note_said(kind: str, said_id: int, author_id: int, place_id: int, now: datetime) -> str:
+def register_contribution(kind: str, said_id: int, author_id: int, place_id: int, now: datetime) -> str:
     """Remember that something was said, within the act that says it; its token, for the address of a report."""
     token = secrets.token_urlsafe(9)
     db.session.add(

@@ -11,7 +11,7 @@ from micro_projects.deliberation.conduct.rules import OFFICES
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 HIDDEN = {
     "personal": N_("一条发言因公开了别人的个人信息被隐藏；写的人可以在%(until)s前申诉。"),
@@ -35,17 +35,17 @@ def hidden(review: WordsReview, ground: str, reason: str, office: str, now: date
     """Words were hidden."""
     facts = {
         "ground": ground,
-        "reason": own_parts.said(reason),
+        "reason": own_parts.mark_user_text(reason),
         "decided_by": office,
         "appeal_until": review.due_at.isoformat(),
     }
-    _disclose("conduct.hidden", say(HIDDEN[ground], until=review.due_at), review, facts, now)
+    _disclose("conduct.hidden", build_message(HIDDEN[ground], until=review.due_at), review, facts, now)
 
 
 def appeal_decided(review: WordsReview, upheld: bool, reason: str, office: str, now: datetime) -> None:
     """An appeal was decided."""
-    facts = {"upheld": upheld, "reason": own_parts.said(reason), "decided_by": office}
-    _disclose("conduct.appeal_decided", say(RESTORED if upheld else CONFIRMED), review, facts, now)
+    facts = {"upheld": upheld, "reason": own_parts.mark_user_text(reason), "decided_by": office}
+    _disclose("conduct.appeal_decided", build_message(RESTORED if upheld else CONFIRMED), review, facts, now)
 
 
 @renamed(held="office")
@@ -57,7 +57,7 @@ def overdue(review: WordsReview, office: str, until: datetime, now: datetime) ->
         "held_by": office,
         "passed_to": review.office if review.office != office else None,
     }
-    _disclose("conduct.overdue", say(OVERDUE[office], until=until), review, facts, now)
+    _disclose("conduct.overdue", build_message(OVERDUE[office], until=until), review, facts, now)
 
 
 def _disclose(

@@ -9,7 +9,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.conduct import rules
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, require_choice, required
 
 _GROUNDS = [SelectChoice(code, _l(word)) for code, word in rules.GROUNDS.items()]
 
@@ -17,7 +17,7 @@ _GROUNDS = [SelectChoice(code, _l(word)) for code, word in rules.GROUNDS.items()
 class ReportForm(Form):
     """A report."""
 
-    ground = RadioField(_l("举报的理由"), [chosen()], choices=_GROUNDS)
+    ground = RadioField(_l("举报的理由"), [require_choice()], choices=_GROUNDS)
     text = TextAreaField(
         _l("具体说明"),
         [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
@@ -30,7 +30,7 @@ class DecideForm(Form):
 
     outcome = RadioField(
         _l("处理结果"),
-        [chosen()],
+        [require_choice()],
         choices=[
             SelectChoice("keep", _l("保留，不隐藏")),
             SelectChoice("hide", lazy_pgettext("button", "隐藏")),
@@ -62,7 +62,7 @@ class DecideAppealForm(Form):
 
     upheld = RadioField(
         _l("申诉是否成立"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice("yes", _l("成立，恢复显示")), SelectChoice("no", _l("不成立，仍然隐藏"))],
     )
     reason = TextAreaField(

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.conduct.rules import GROUNDS, HIDING, KINDS, MACHINE, OFFICES
 from micro_projects.extensions import Base
 
@@ -138,8 +138,8 @@ class HiddenReading(Base):
 for table in ("contribution", "report", "words_decision", "words_appeal", "hidden_reading"):
     append_only(table)
 never_deleted("words_review")
-only_steps("words_review", MACHINE)
-guard(
+enforce_transitions("words_review", MACHINE)
+add_check_trigger(
     "words_review_fixed",
     "words_review",
     when="UPDATE",
@@ -151,7 +151,7 @@ guard(
 )
 # One at a time for the same words, and none while they are hidden.
 _PENDING = ", ".join(f"'{state}'" for state in ("open", *HIDING))
-guard(
+add_check_trigger(
     "words_review_one",
     "words_review",
     when="INSERT",
@@ -161,7 +161,7 @@ guard(
     ),
 )
 # Words are hidden, kept, confirmed or shown again by a decision that is written down with its reason.
-guard(
+add_check_trigger(
     "words_review_decided",
     "words_review",
     when="UPDATE",
@@ -178,7 +178,7 @@ guard(
     ),
 )
 # Nobody decides on their own words, on what they reported, or twice.
-guard(
+add_check_trigger(
     "words_decision_apart",
     "words_decision",
     when="INSERT",
@@ -188,7 +188,7 @@ guard(
         "OR EXISTS (SELECT 1 FROM words_decision d WHERE d.review_id = NEW.review_id AND d.by_id = NEW.by_id)"
     ),
 )
-guard(
+add_check_trigger(
     "report_apart",
     "report",
     when="INSERT",
@@ -197,7 +197,7 @@ guard(
         "AND w.author_id <> NEW.reporter_id)"
     ),
 )
-guard(
+add_check_trigger(
     "words_appeal_own",
     "words_appeal",
     when="INSERT",

@@ -12,7 +12,7 @@ from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.conduct.review_queries import Deciders
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_("有居民举报了一条发言，请在%(until)s前决定隐藏还是保留；逾期会公开。")
 APPEALED = N_("有居民对隐藏发言的决定提出申诉，请在%(until)s前决定；逾期会公开。")
@@ -36,7 +36,7 @@ def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datet
     facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
     if msgid in (HID, KEPT):
         facts["private"] = True
-    inbox.send(people, say(msgid, **facts), f"/words/reviews/{review.token}", now)
+    inbox.send_notification(people, build_message(msgid, **facts), f"/words/reviews/{review.token}", now)
 
 
 def to_author(review: WordsReview, now: datetime) -> None:
@@ -44,10 +44,10 @@ def to_author(review: WordsReview, now: datetime) -> None:
     to([review.author_id], HIDDEN, review, now)
     if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
         counter = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
-        told = say(TELL_HIDDEN, until=review.due_at)
+        told = build_message(TELL_HIDDEN, until=review.due_at)
         confided = calls.knows("confided_to", review.kind)
         if confided and (alone := calls("confided_to", review.kind, review.said_id)):
-            inbox.send(alone, told, counter, now, at_once=True)
+            inbox.send_notification(alone, told, counter, now, at_once=True)
         else:
             passing_on.ask_workers(review.path, [(told, counter)], now)
 

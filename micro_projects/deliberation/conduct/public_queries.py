@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Select, and_, case, func, select
 
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.conduct.actions import month_of
 from micro_projects.deliberation.conduct.models import (
     Contribution,
@@ -116,7 +116,7 @@ def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
 
 def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:
     """What was hidden, newest first, before an id (0: from the newest): one statement."""
-    second = another(WordsDecision, "second")
+    second = get_alias(WordsDecision, "second")
     looks = select(func.count()).where(HiddenReading.review_id == WordsReview.id)
     query = (
         select(WordsReview, WordsDecision, second, looks.correlate(WordsReview).scalar_subquery())

@@ -46,22 +46,22 @@ def _why(review: WordsReview, decision: WordsDecision) -> Hidden:
     )
 
 
-class Standing(NamedTuple):
+class ModerationStatus(NamedTuple):
     """A contribution's token for the address of a report, and why it is hidden, if it is."""
 
     token: str
     hidden: Hidden | None
 
 
-def standing_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Standing]:
+def load_moderation_status(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], ModerationStatus]:
     """How contributions of several kinds stand: one statement."""
-    stand: dict[tuple[str, int], Standing] = {}
+    stand: dict[tuple[str, int], ModerationStatus] = {}
     asked = _standing_of_one(*next(iter(wanted.items()))) if len(wanted) == 1 else None
     rows = db.session.execute(*asked) if asked else db.session.execute(_standing(wanted))
     for row in rows:
         review: WordsReview | None = row[1]
         why = _why(review, row[2]) if review is not None else None
-        stand[row[0].kind, row[0].said_id] = Standing(row[0].token, why)
+        stand[row[0].kind, row[0].said_id] = ModerationStatus(row[0].token, why)
     return stand
 
 

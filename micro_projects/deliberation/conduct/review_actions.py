@@ -30,7 +30,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.web.access import permit
 
 
@@ -55,7 +55,7 @@ def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime
     row = Report(review_id=review.id, reporter_id=by.id, ground=ground, text=text, at=now)
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "conduct.report", _ref(review), now, ground=ground)
+    journal.write_audit_entry(by, "conduct.report", _ref(review), now, ground=ground)
     _hand_on(review, said, now)
     return row
 
@@ -67,7 +67,7 @@ def words_changed(kind: str, said_id: int, now: datetime) -> None:
         _hand_on(review, queries.said(kind, said_id), now)
 
 
-def _hand_on(review: WordsReview, said: rules.Said, now: datetime) -> None:
+def _hand_on(review: WordsReview, said: rules.ContributionText, now: datetime) -> None:
     """To the next office, when nobody of this one may decide any more."""
     free = _deciders(review, said, now)
     if review.office != rules.CHAIN[-1] and not free.holders[review.office] - free.apart:
@@ -82,7 +82,7 @@ def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: date
     notifications.to_office(review, free, letter, now)
 
 
-def _open(words: Contribution, said: rules.Said, by: Actor, now: datetime) -> WordsReview:
+def _open(words: Contribution, said: rules.ContributionText, by: Actor, now: datetime) -> WordsReview:
     free = queries.deciders(said.path, said, (by.id,), now)
     review = WordsReview(
         token=secrets.token_hex(8),  # letters and digits: it is printed in what is disclosed
@@ -113,7 +113,7 @@ def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str,
     office = _office_of(by, review, now)
     outcome, ground = ("hide", ground) if hide else ("keep", "")
     _write(review, False, by, office, outcome, ground, reason, now)
-    journal.move(review, MACHINE, "hide" if hide else "keep", by=by, at=now, ground=ground)
+    journal.apply_transition(review, MACHINE, "hide" if hide else "keep", by=by, at=now, ground=ground)
     notifications.to(
         queries.reporters(review.id), notifications.HID if hide else notifications.KEPT, review, now
     )
@@ -147,7 +147,7 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
     db.session.flush()
     said = queries.said(review.kind, review.said_id)
     free = _deciders(review, said, now)
-    journal.move(review, MACHINE, "appeal", by=by, at=now)
+    journal.apply_transition(review, MACHINE, "appeal", by=by, at=now)
     review.office = free.office(queries.decisions(review.id)[False].office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
@@ -162,7 +162,7 @@ def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now
     reason = _fit(reason)
     office = _office_of(by, review, now)
     _write(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
-    journal.move(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
+    journal.apply_transition(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
     if uphold and review.kind == "question":  # nobody could answer it meanwhile
         review.due_at = due_after(now, cycles.pack_of(review.place_id).answer_days)
     notifications.to(
@@ -178,7 +178,7 @@ def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> s
     reason = _fit(reason)
     require(may_read(by, review, now), rules.NOT_YOURS)
     db.session.add(HiddenReading(review_id=review.id, by_id=by.id, reason=reason, at=now))
-    journal.write(by, "conduct.read_hidden", _ref(review), now)
+    journal.write_audit_entry(by, "conduct.read_hidden", _ref(review), now)
     return queries.in_all(review, queries.said(review.kind, review.said_id)).text
 
 
@@ -190,11 +190,11 @@ def close(by: Actor, review: WordsReview, now: datetime) -> None:
     until = due_after(since, cycles.pack_of(review.place_id).appeal_days)
     if later := making_up.later_appeal(since, until, now):
         review.due_at = later
-        journal.write(by, "conduct.extend", _ref(review), now, until=later.isoformat())
+        journal.write_audit_entry(by, "conduct.extend", _ref(review), now, until=later.isoformat())
         why = notifications.LONGER if later > until else notifications.LONGER_BY_HOLIDAYS
         notifications.to([review.author_id], why, review, now)
         return
-    journal.move(review, MACHINE, "close", by=by, at=now)
+    journal.apply_transition(review, MACHINE, "close", by=by, at=now)
 
 
 def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
@@ -202,7 +202,9 @@ def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
     permit(by, "conduct.note_overdue", review.place_id, review.path)
     require(review.state in ("open", "appealed") and review.due_at <= now, rules.NOT_OVERDUE)
     office, until = review.office, review.due_at
-    journal.write(by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat())
+    journal.write_audit_entry(
+        by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat()
+    )
     if office != rules.CHAIN[-1]:
         free = _deciders(review, queries.said(review.kind, review.said_id), now)
         _to_next(review, free, notifications.OVERDUE, now)
@@ -221,7 +223,7 @@ def _office_of(by: Actor, review: WordsReview, now: datetime) -> str:
     return review.office
 
 
-def _deciders(review: WordsReview, said: rules.Said, now: datetime) -> queries.Deciders:
+def _deciders(review: WordsReview, said: rules.ContributionText, now: datetime) -> queries.Deciders:
     before = [row.by_id for row in queries.decisions(review.id).values()]
     said = queries.in_all(review, said)
     return queries.deciders(review.path, said, (*queries.reporters(review.id), *before), now)
@@ -261,7 +263,7 @@ def _write(
 
 
 def _fit(text: str) -> str:
-    text = prose(text)
+    text = clean_paragraphs(text)
     require(text, rules.NO_REASON)
     require(len(text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
     return text

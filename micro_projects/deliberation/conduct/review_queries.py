@@ -19,26 +19,26 @@ from micro_projects.deliberation.conduct.models import (
     WordsDecision,
     WordsReview,
 )
-from micro_projects.deliberation.conduct.rules import NO_REVIEW, NO_WORDS, Said
+from micro_projects.deliberation.conduct.rules import NO_REVIEW, NO_WORDS, ContributionText
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found
-from micro_projects.kernel.text import line
+from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.text import clean_line
 
 
-def words(token: str) -> tuple[Contribution, Said]:
+def words(token: str) -> tuple[Contribution, ContributionText]:
     """A contribution and what it says; refused (404) when there is none."""
-    row = found(db.session.scalar(select(Contribution).where(Contribution.token == token)), NO_WORDS)
+    row = require_found(db.session.scalar(select(Contribution).where(Contribution.token == token)), NO_WORDS)
     return row, said(row.kind, row.said_id)
 
 
-def said(kind: str, said_id: int) -> Said:
+def said(kind: str, said_id: int) -> ContributionText:
     """What a contribution says, from the package in which it was said."""
-    told: dict[int, Said] = calls("said", kind, [said_id])
-    return found(told.get(said_id), NO_WORDS)
+    told: dict[int, ContributionText] = calls("said", kind, [said_id])
+    return require_found(told.get(said_id), NO_WORDS)
 
 
 def photo(kind: str, said_id: int) -> File | None:
@@ -46,12 +46,12 @@ def photo(kind: str, said_id: int) -> File | None:
     return calls("photo_of", kind, said_id) if calls.knows("photo_of", kind) else None
 
 
-def earlier(review: WordsReview, now_said: Said) -> list[str]:
+def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
     """Beside how the words read now: what was reported, and what else of them is still shown. Oldest first."""
     if now_said.edition == 1 or not calls.knows("editions", review.kind):
         return []
     texts = [*calls("editions", review.kind, review.said_id, review.edition), *_on_card(review)]
-    return [one for one in dict.fromkeys(texts) if line(one) not in line(now_said.text)]
+    return [one for one in dict.fromkeys(texts) if clean_line(one) not in clean_line(now_said.text)]
 
 
 def _on_card(review: WordsReview) -> list[str]:
@@ -59,14 +59,14 @@ def _on_card(review: WordsReview) -> list[str]:
     return list(calls("card_words", review.kind, review.said_id)) if known else []
 
 
-def in_all(review: WordsReview, now_said: Said) -> Said:
+def in_all(review: WordsReview, now_said: ContributionText) -> ContributionText:
     """The words with those earlier ones before them."""
     return now_said._replace(text="\n\n".join([*earlier(review, now_said), now_said.text]))
 
 
 def review(token: str) -> WordsReview:
     """The review of an address; refused (404) when there is none."""
-    return found(db.session.scalar(select(WordsReview).where(WordsReview.token == token)), NO_REVIEW)
+    return require_found(db.session.scalar(select(WordsReview).where(WordsReview.token == token)), NO_REVIEW)
 
 
 def by_id(review_id: int) -> WordsReview:
@@ -132,7 +132,7 @@ class Deciders:
         return rules.falls_to(self.holders, self.apart, after)
 
 
-def deciders(path: str, said: Said, also: Sequence[int], now: datetime) -> Deciders:
+def deciders(path: str, said: ContributionText, also: Sequence[int], now: datetime) -> Deciders:
     """Who may decide on words: nobody of an office whose holder wrote them or is spoken of, and not `also`.
 
     `also` are those who reported the words or have decided on them: they step aside, not their office.

@@ -99,7 +99,7 @@ APPEAL_OVER = Refusal(
 NOT_OVERDUE = Refusal("review_not_overdue", N_("这次举报还在处理期限内。"), N_("请等期限过后再看。"))
 
 
-class Said(NamedTuple):
+class ContributionText(NamedTuple):
     """Something said, as the package in which it was said answers (call ``said``)."""
 
     author_id: int

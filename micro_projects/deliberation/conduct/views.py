@@ -30,12 +30,12 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import Within, handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 # -- reporting -------------------------------------------------------------------------------------------
 
@@ -55,26 +55,26 @@ def report_post(token: str) -> Any:
 
     def do(at: datetime) -> None:
         words = queries.words(token)[0]
-        actions.report(me(), words, form.ground.data or "", form.text.data or "", at)
+        actions.report(get_actor(), words, form.ground.data or "", form.text.data or "", at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _report_page(token, form, lines(refused)),
+        lambda refused: _report_page(token, form, format_refusal_lines(refused)),
         url_for("conduct.report", token=token),
-        within=act,
+        within=begin_write,
     )
 
 
 def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     words, said = queries.words(token)
     review = queries.of_words(words.kind, words.said_id)
-    mine = queries.my_report(review.id, me().id) if review is not None else None
+    mine = queries.my_report(review.id, get_actor().id) if review is not None else None
     hidden = review is not None and review.state in rules.HIDING
     return render_template(
         "deliberation/report.html",
         said=said,
-        own=said.author_id == me().id,
+        own=said.author_id == get_actor().id,
         review=review,
         mine=mine
         if review is not None and (review.state == "open" or review.edition == said.edition)
@@ -98,7 +98,7 @@ def review(token: str) -> Any:
 
 
 def _review_page(review: WordsReview, extra: Any = (), words: str | None = None, **forms: Any) -> str:
-    actor, at = me_or_none(), now()
+    actor, at = get_actor_or_none(), now()
     decisions = queries.decisions(review.id)
     was_hidden = False in decisions and decisions[False].outcome == "hide"
     works = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
@@ -108,7 +108,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     deciding = works and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
     handles = deciding or (works and _decided(actor, decisions))
     said = queries.said(review.kind, review.said_id)
-    shows(said.edition)
+    record_version(said.edition)
     reads = review.state in rules.HIDING and may(actor, "conduct.read_hidden", review.place_id, review.path)
     withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
     # words that were kept can be changed, and hidden by a later review
@@ -174,7 +174,7 @@ def _step(
     return handle_form(
         form,
         partial(do, row),
-        lambda refused: _review_page(queries.review(token), lines(refused), **{name: form}),
+        lambda refused: _review_page(queries.review(token), format_refusal_lines(refused), **{name: form}),
         url_for("conduct.review", token=token),
         within=within,
     )
@@ -189,7 +189,7 @@ def decide(token: str) -> Any:
     def do(row: WordsReview, at: datetime) -> None:
         require_unchanged(queries.said(row.kind, row.said_id).edition)
         hide = form.outcome.data == "hide"
-        actions.decide(me(), row, hide, form.ground.data or "", form.reason.data or "", at)
+        actions.decide(get_actor(), row, hide, form.ground.data or "", form.reason.data or "", at)
 
     return _step(token, "decide", form, do, publish)
 
@@ -200,7 +200,11 @@ def appeal(token: str) -> Any:
     """The author appeals."""
     form = AppealForm()
     return _step(
-        token, "appeal", form, lambda row, at: actions.appeal(me(), row, form.text.data or "", at), act
+        token,
+        "appeal",
+        form,
+        lambda row, at: actions.appeal(get_actor(), row, form.text.data or "", at),
+        begin_write,
     )
 
 
@@ -211,7 +215,7 @@ def decide_appeal(token: str) -> Any:
     form = DecideAppealForm()
 
     def do(row: WordsReview, at: datetime) -> None:
-        actions.decide_appeal(me(), row, form.upheld.data == "yes", form.reason.data or "", at)
+        actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
     return _step(token, "decide_appeal", form, do, publish)
 
@@ -223,10 +227,10 @@ def read_hidden(token: str) -> Any:
     form, row = ReadForm(), queries.review(token)
     return handle_form(
         form,
-        lambda at: actions.read_hidden(me(), row, form.reason.data or "", at),
-        lambda refused: _review_page(queries.review(token), lines(refused), read=form),
+        lambda at: actions.read_hidden(get_actor(), row, form.reason.data or "", at),
+        lambda refused: _review_page(queries.review(token), format_refusal_lines(refused), read=form),
         lambda words: make_response(_review_page(queries.review(token), words=words)),
-        within=act,
+        within=begin_write,
     )
 
 

@@ -9,13 +9,13 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.deliberation.discussion import queries, rules
 from micro_projects.deliberation.discussion.models import AgendaOpinion
-from micro_projects.deliberation.discussion.speaking import fit
+from micro_projects.deliberation.discussion.speaking import clean_contribution
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 AGENDA = N_("社区党委 · 居委会对%(year)d年度议题提出意见，内容附后；由议事会参考，不影响程序。")
 SILENT = N_("社区党委 · 居委会在期限内没有对%(year)d年度议题提出意见；程序照常进行。")
@@ -29,9 +29,9 @@ def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
     require(since is not None, rules.AGENDA_EARLY)
     assert since is not None
     require(now < places.due_after(since, rules.AGENDA_DAYS), rules.AGENDA_OVER)
-    words = fit(words, rules.LONGEST_ANSWER)
+    words = clean_contribution(words, rules.LONGEST_ANSWER)
     db.session.add(AgendaOpinion(cycle_id=cycle.id, by_id=by.id, text=words, at=now))
-    journal.write(by, "deliberation.agenda_opinion", cycle.ref, now)
+    journal.write_audit_entry(by, "deliberation.agenda_opinion", cycle.ref, now)
     _disclose_agenda(cycle, AGENDA, words, now)
 
 
@@ -40,7 +40,7 @@ def note_silence(by: Actor, cycle: Cycle, now: datetime) -> None:
     permit(by, "deliberation.note_silence", cycle.place_id, cycle.path)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
     db.session.add(AgendaOpinion(cycle_id=cycle.id, by_id=None, text="", at=now))
-    journal.write(by, "deliberation.note_silence", cycle.ref, now)
+    journal.write_audit_entry(by, "deliberation.note_silence", cycle.ref, now)
     _disclose_agenda(cycle, SILENT, "", now)
 
 
@@ -48,7 +48,7 @@ def _disclose_agenda(cycle: Cycle, msgid: str, words: str, now: datetime) -> Non
     disclose_about(
         cycle,
         "deliberation.agenda_opinion",
-        say(msgid, year=cycle.year),
+        build_message(msgid, year=cycle.year),
         at=now,
         facts={"cycle": cycle.code, "text": words, "silent": not words},
     )

@@ -34,7 +34,7 @@ def prices() -> Iterator[Finding]:
 def conditions() -> Iterator[Finding]:
     """What is on a ballot has every condition of P10."""
     rows = db.session.scalars(select(Proposal).where(Proposal.state == "on_ballot")).all()
-    for proposal, lines in zip(rows, condition_queries.of(rows).values(), strict=True):
+    for proposal, lines in zip(rows, condition_queries.load_conditions(rows).values(), strict=True):
         lacking = ", ".join(line.kind for line in lines if not line.met)
         if lacking:
             yield Finding(CONDITIONS, f"proposal {proposal.code} is on a ballot without {lacking}")

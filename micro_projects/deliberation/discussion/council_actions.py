@@ -22,15 +22,15 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.kernel.text import line
+from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.disclosure_actions import text_facts
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.proposals.proposal.withheld import withheld_words
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 D2_TEXT = N_(
     "商议公开：%(year)d年度有%(count)d件提案经议事会同意交付表决，文本、价格、意见和表决结果附后。"
@@ -68,9 +68,9 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     if act == "advance":
         require_may_advance(proposal)
     if act == "defer" and proposal.state == "deferred":
-        journal.write(by, "proposal.defer_again", proposal.ref, now)
+        journal.write_audit_entry(by, "proposal.defer_again", proposal.ref, now)
     else:
-        take(proposal, act, by=by, at=now)
+        transition_proposal(proposal, act, by=by, at=now)
     told = notifications.WITHOUT_VOTE if choice == "to_residents" else notifications.COUNCIL[act]
     notifications.send([proposal.author_id], told, proposal, now)
 
@@ -118,7 +118,7 @@ def _post(
         "D2",
         cycle.subject,
         [p.ref for p in rows],
-        say(D2_WITHOUT_VOTE, **counts, few=few) if few else say(D2_TEXT, **counts),
+        build_message(D2_WITHOUT_VOTE, **counts, few=few) if few else build_message(D2_TEXT, **counts),
         now,
         facts={
             "session": session.code,
@@ -147,7 +147,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     known = opinion_queries.in_force(ids)
     opinions = _opinions(known)
     rows = proposals.by_ids(list(ids))
-    lacking = condition_queries.of(rows)
+    lacking = condition_queries.load_conditions(rows)
     withheld = {place_id: withheld_words(place_id) for place_id in {p.place_id for p in rows}}
     counts, said = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
     cards = calls("arguments_card", "proposal", ids) if calls.knows("arguments_card", "proposal") else {}
@@ -164,10 +164,10 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
             "conditions": [one.facts() for one in lacking[p.id]],
             "arguments": counts[p.id],
             "comments": [
-                {"stance": stance or "none", "text": own_parts.said(text)}
+                {"stance": stance or "none", "text": own_parts.mark_user_text(text)}
                 for stance, text in said[p.id]
-                if line(text) not in on_card.get(p.id, ())  # what the card says is said once
-                if not any(words in line(text) for words in hidden.get(p.id, ()))
+                if clean_line(text) not in on_card.get(p.id, ())  # what the card says is said once
+                if not any(words in clean_line(text) for words in hidden.get(p.id, ()))
             ],
             **_card(cards.get(p.id)),
         }
@@ -183,8 +183,8 @@ def _card(card: Any) -> dict[str, Any]:
     def lines(side: Sequence[Any]) -> list[dict[str, Any]]:
         return [
             {
-                "text": own_parts.said(one.text),
-                "author": own_parts.person(one.name),
+                "text": own_parts.mark_user_text(one.text),
+                "author": own_parts.mark_person_name(one.name),
                 "agree": one.agree,
                 "disagree": one.disagree,
             }

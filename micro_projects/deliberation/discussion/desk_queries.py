@@ -10,7 +10,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar, due_after
 from micro_projects.cycles import queries as cycles
-from micro_projects.db.expressions import fixed, in_or_below
+from micro_projects.db.expressions import in_or_below, inline_literal
 from micro_projects.deliberation.discussion import due_queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -102,7 +102,9 @@ def _merges(actor: Actor) -> list[DeskItem]:
         .join(MergePart, MergePart.merge_id == Merge.id)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
         .where(
-            Merge.outcome == fixed("open"), MergePart.agreed.is_(None), Proposal.author_id == actor.person_id
+            Merge.outcome == inline_literal("open"),
+            MergePart.agreed.is_(None),
+            Proposal.author_id == actor.person_id,
         )
         .order_by(Merge.id)
         .limit(MOST)

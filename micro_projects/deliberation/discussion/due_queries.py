@@ -8,7 +8,7 @@ from sqlalchemy import Select, exists, func, or_, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
@@ -25,7 +25,7 @@ def merges_over(now: datetime) -> list[tuple[int, datetime]]:
         .correlate(Merge)
     )
     query = select(Merge.id, Merge.due_at, Merge.at).where(
-        Merge.outcome == fixed("open"), or_(Merge.due_at <= now, broken.exists())
+        Merge.outcome == inline_literal("open"), or_(Merge.due_at <= now, broken.exists())
     )
     rows = db.session.execute(query.order_by(Merge.id))
     return [(row[0], row[1] if row[1] <= now else row[2]) for row in rows]

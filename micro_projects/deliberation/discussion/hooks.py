@@ -14,7 +14,7 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import Standing
-from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 TITLE = N_("是否交付表决：提案%(code)s《%(title)s》")
 TEXT = N_("同意提案%(code)s《%(title)s》（第%(version)d版，价格%(price)s）交付居民表决。")
@@ -41,8 +41,12 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
         facts = {"code": p.code, "title": p.title, "version": p.version}
         words = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE
         priced = {"price": due.assessed.price} if due.assessed.price is not None else {}
-        text = say(BY_COUNCIL[words] if due.cycle.pack.resolve_by == "council" else words, **facts, **priced)
-        items.append(AgendaDue(p.ref, p.code, say(TITLE, code=p.code, title=p.title), text, due.text_hash))
+        text = build_message(
+            BY_COUNCIL[words] if due.cycle.pack.resolve_by == "council" else words, **facts, **priced
+        )
+        items.append(
+            AgendaDue(p.ref, p.code, build_message(TITLE, code=p.code, title=p.title), text, due.text_hash)
+        )
     return items
 
 

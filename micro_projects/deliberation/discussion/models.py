@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.proposals.proposal.models import HasText
 
@@ -60,8 +60,8 @@ class MergePart(Base):
 append_only("agenda_opinion")
 for table in ("merge_offer", "merge_part"):
     never_deleted(table)
-guard("merge_offer_closed", "merge_offer", when="UPDATE", sqlite_if="OLD.outcome <> 'open'")
-guard("merge_part_once", "merge_part", when="UPDATE", sqlite_if="OLD.agreed IS NOT NULL")
+add_check_trigger("merge_offer_closed", "merge_offer", when="UPDATE", sqlite_if="OLD.outcome <> 'open'")
+add_check_trigger("merge_part_once", "merge_part", when="UPDATE", sqlite_if="OLD.agreed IS NOT NULL")
 
 # Tables of the package that stand in files of their own.
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText  # noqa: E402, F401

@@ -9,7 +9,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ASKED = N_("提案《%(title)s》有居民向您提问，请在%(until)s前公开答复。")
 ANSWERED = N_("您对提案《%(title)s》的提问已有答复。")
@@ -41,8 +41,8 @@ COUNCIL = {
 
 def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime) -> None:
     """One message about a proposal."""
-    told = say(msgid, title=proposal.title)
-    inbox.send(
+    told = build_message(msgid, title=proposal.title)
+    inbox.send_notification(
         people,
         told,
         f"/proposals/{proposal.code}",
@@ -59,7 +59,7 @@ def asked(
     named = {name: value for name, value in facts.items() if f"%({name})" in msgid}
     to_answer = msgid in (ASKED, ANSWER_SOON, ANSWER_LATE)
     url = f"/questions/{question.token}/answer" if to_answer else f"/proposals/{proposal.code}/discussion"
-    inbox.send(people, say(msgid, **named), url, now, at_once=msgid == ANSWER_LATE)
+    inbox.send_notification(people, build_message(msgid, **named), url, now, at_once=msgid == ANSWER_LATE)
 
 
 def visit(
@@ -72,5 +72,5 @@ def visit(
     **facts: str | datetime,
 ) -> None:
     """One message about a site visit; the address is the proposal's visits."""
-    told = say(msgid, title=proposal.title, **facts)
-    inbox.send(people, told, f"/proposals/{proposal.code}/visits", now, at_once=at_once)
+    told = build_message(msgid, title=proposal.title, **facts)
+    inbox.send_notification(people, told, f"/proposals/{proposal.code}/visits", now, at_once=at_once)

@@ -11,7 +11,7 @@ from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal,
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.discussion.comments.models import Comment
@@ -129,7 +129,7 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
     offer = (
         select(func.max(Merge.token))
         .join(MergePart, MergePart.merge_id == Merge.id)
-        .where(MergePart.proposal_id == Proposal.id, Merge.outcome == fixed("open"))
+        .where(MergePart.proposal_id == Proposal.id, Merge.outcome == inline_literal("open"))
     )
     hidden_too = (said.where(gone["comment"]), asked.where(gone["question"]))
     comments, questions, unanswered, *hidden = (

@@ -9,17 +9,17 @@ from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 
 
 def merge(token: str) -> Merge:
     """The merge of an address; refused (404) when there is none."""
-    return found(db.session.scalar(select(Merge).where(Merge.token == token)), rules.NO_MERGE)
+    return require_found(db.session.scalar(select(Merge).where(Merge.token == token)), rules.NO_MERGE)
 
 
 def merge_by_id(merge_id: int) -> Merge:
@@ -53,7 +53,7 @@ def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
 def open_merges(ids: Sequence[int]) -> list[Merge]:
     """Open merges that any of the proposals is part of."""
     query = select(Merge).join(MergePart, MergePart.merge_id == Merge.id)
-    query = query.where(MergePart.proposal_id.in_(ids), Merge.outcome == fixed("open"))
+    query = query.where(MergePart.proposal_id.in_(ids), Merge.outcome == inline_literal("open"))
     return list(db.session.scalars(query.distinct().order_by(Merge.id)))
 
 

@@ -8,17 +8,17 @@ from micro_projects.disclosure.log.disclosing import About
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
 
 
-def fit(words: str, most: int) -> str:
+def clean_contribution(words: str, most: int) -> str:
     """What was typed, made fit to keep; refused when it is empty, too long, or holds somebody's number."""
-    words = prose(words)
+    words = clean_paragraphs(words)
     require(words, rules.EMPTY_TEXT)
     require(len(words) <= most, rules.TEXT_TOO_LONG, most=most)
-    pii.require_none(words)
+    pii.require_no_personal_numbers(words)
     return words
 
 

@@ -12,8 +12,8 @@ from micro_projects.deliberation.discussion import actions, queries, rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AgendaForm
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
 
@@ -32,8 +32,8 @@ def agenda_opinion_post(place: str, year: int) -> Any:
     form, cycle = AgendaForm(), cycles.cycle(place, year)
     return handle_form(
         form,
-        lambda at: actions.opine_on_agenda(me(), cycle, form.text.data, at),
-        lambda refused: _agenda_page(place, year, form, lines(refused)),
+        lambda at: actions.opine_on_agenda(get_actor(), cycle, form.text.data, at),
+        lambda refused: _agenda_page(place, year, form, format_refusal_lines(refused)),
         url_for("deliberation.agenda_opinion", place=place, year=year),
         within=publish,
     )
@@ -44,7 +44,7 @@ def _agenda_page(place: str, year: int, form: AgendaForm, extra: Any = ()) -> st
     since = queries.agenda_since(cycle.id)
     until = places.due_after(since, rules.AGENDA_DAYS) if since else None
     given = queries.agenda_opinion(cycle.id)
-    allowed = may(me_or_none(), "deliberation.agenda_opinion", cycle.place_id, cycle.path)
+    allowed = may(get_actor_or_none(), "deliberation.agenda_opinion", cycle.place_id, cycle.path)
     return render_template(
         "deliberation/discussion/agenda_opinion.html",
         place=community,

@@ -17,7 +17,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.forums import notifications, queries, refusals, rules, telling
 from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumParticipant
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -28,7 +28,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 CALLED = N_("协商会%(forum)s定于%(at)s在%(venue)s举行，参加办法和谁负责反馈一并公开。")
 HELD = N_("协商会%(forum)s已经举行，到场%(came)d人，提出意见%(points)d条，%(until)s前公开反馈。")
@@ -105,7 +105,7 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
         new_participant(forum, now, name=name, why=why, by=by, flush=False) for name, why in plan.invited
     ]
     journal.move_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
-    journal.write(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
+    journal.write_audit_entry(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
     _tell_called(forum, plan, now)
     return forum
 
@@ -174,7 +174,7 @@ def new_participant(
 def _tell_authors(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
     if forum.about_id is not None and calls.knows("interested", "proposal"):
         authors = sorted(calls("interested", "proposal", forum.about_id))
-        inbox.send(authors, told, url(forum), now, at_once=at_once)
+        inbox.send_notification(authors, told, url(forum), now, at_once=at_once)
 
 
 def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
@@ -210,12 +210,18 @@ def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
 
 def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     forum.cancelled_reason = reason
-    journal.move(forum, rules.FORUM, act, by=by, at=now)
+    journal.apply_transition(forum, rules.FORUM, act, by=by, at=now)
     coming = now < forum.starts_at
-    tell_participants(forum, say(notifications.CANCELLED, reason=reason, instead=True), now, at_once=coming)
-    _tell_authors(forum, say(notifications.YOURS_CANCELLED, reason=reason, instead=True), now, at_once=coming)
-    sentence = say(CANCELLED, forum=forum.code, reason=reason)
-    disclose_of(forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": said(reason)})
+    tell_participants(
+        forum, build_message(notifications.CANCELLED, reason=reason, instead=True), now, at_once=coming
+    )
+    _tell_authors(
+        forum, build_message(notifications.YOURS_CANCELLED, reason=reason, instead=True), now, at_once=coming
+    )
+    sentence = build_message(CANCELLED, forum=forum.code, reason=reason)
+    disclose_of(
+        forum, "forum.cancelled", sentence, now, {"forum": forum.code, "reason": mark_user_text(reason)}
+    )
 
 
 def open_forum(by: Actor, forum: Forum, now: datetime) -> None:
@@ -223,7 +229,7 @@ def open_forum(by: Actor, forum: Forum, now: datetime) -> None:
     permit(by, "forum.open", forum.place_id, forum.path)
     require(rules.may_open(now, forum.starts_at), refusals.TOO_EARLY, starts=forum.starts_at)
     require(forum.chosen != "lot" or forum.drawn_at is not None, refusals.NOT_DRAWN)
-    journal.move(forum, rules.FORUM, "open", by=by, at=now)
+    journal.apply_transition(forum, rules.FORUM, "open", by=by, at=now)
 
 
 def hold(by: Actor, forum: Forum, now: datetime) -> None:
@@ -236,15 +242,17 @@ def hold(by: Actor, forum: Forum, now: datetime) -> None:
 def _over(by: Actor, forum: Forum, now: datetime) -> None:
     until = places.due_after(now, forum.feedback_days)
     forum.held_at, forum.feedback_due_at = now, until
-    journal.move(forum, rules.FORUM, "hold", by=by, at=now)
+    journal.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
     came = queries.came(queries.participants(forum.id))
     points = queries.points(forum.id)
     owing = people.holders(forum.path, now, [forum.responsible])
-    inbox.send((h.person_id for h in owing), say(notifications.OWE, until=until), url(forum), now)
+    inbox.send_notification(
+        (h.person_id for h in owing), build_message(notifications.OWE, until=until), url(forum), now
+    )
     disclose_of(
         forum,
         "forum.held",
-        say(HELD, forum=forum.code, came=came, points=len(points), until=until),
+        build_message(HELD, forum=forum.code, came=came, points=len(points), until=until),
         now,
         {
             "came": came,
@@ -271,7 +279,7 @@ def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: b
     people_ids: Iterable[int] = {
         p.row.person_id for p in rows if p.row.person_id is not None and p.row.state != "out"
     }
-    inbox.send(sorted(people_ids), told, url(forum), now, at_once=at_once)
+    inbox.send_notification(sorted(people_ids), told, url(forum), now, at_once=at_once)
 
 
 def disclose_of(forum: Forum, kind: str, sentence: Sentence, now: datetime, facts: Mapping[str, Any]) -> None:

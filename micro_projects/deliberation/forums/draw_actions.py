@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PURPOSE = "participants"
 POPULATION = N_("协商会%(forum)s将在名册居民%(people)d人中抽取%(places)d人：签号、分格和每格名额已公布。")
@@ -47,7 +47,11 @@ class Frozen:
 
 def frozen(forum: Forum) -> Frozen:
     """Give everybody on the roll a code and a cell: slow for a large one, so better before the act."""
-    since, people, dimensions = seen.last(), queries.population(forum.place_id), forum.dimensions.split()
+    since, people, dimensions = (
+        seen.get_last_audit_id(),
+        queries.population(forum.place_id),
+        forum.dimensions.split(),
+    )
     listed = {one.person_id: one for one in people}
     codes = Population.of(listed)
     cells = draw_rules.merged({code: _cell(listed[person], dimensions) for code, person in codes.items()})
@@ -79,17 +83,17 @@ def prepare(
         people=len(made.codes),
         places=forum.places,
     )
-    journal.move(forum, rules.FORUM, "prepare_draw", by=by, at=now)
+    journal.apply_transition(forum, rules.FORUM, "prepare_draw", by=by, at=now)
     db.session.flush()
     rows = [
         (forum.id, one["codes"][0], " ".join(one["codes"][1:]), "|".join(made.cells[one["codes"][0]]))
         for one in made.facts["cells"]
     ]
-    bulk.put(ForumCell, "forum_id code others cell", rows)
+    bulk.insert_rows(ForumCell, "forum_id code others cell", rows)
     actions.disclose_of(
         forum,
         "forum.population",
-        say(POPULATION, forum=forum.code, people=len(made.codes), places=forum.places),
+        build_message(POPULATION, forum=forum.code, people=len(made.codes), places=forum.places),
         now,
         {
             **made.facts,
@@ -142,13 +146,17 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     forum.drawn_at = now
     db.session.flush()
     late = until <= now
-    told = say(notifications.DRAWN_LATE) if late else say(notifications.DRAWN, until=until)
-    inbox.send([people[code] for code in picked.chosen], told, actions.url(forum), now, at_once=late)
+    told = (
+        build_message(notifications.DRAWN_LATE) if late else build_message(notifications.DRAWN, until=until)
+    )
+    inbox.send_notification(
+        [people[code] for code in picked.chosen], told, actions.url(forum), now, at_once=late
+    )
     _pass_on(forum, [*people.values()], until, now)
     actions.disclose_of(
         forum,
         "forum.drawn",
-        say(DRAWN, forum=forum.code, chosen=len(picked.chosen), unmet=len(picked.unmet)),
+        build_message(DRAWN, forum=forum.code, chosen=len(picked.chosen), unmet=len(picked.unmet)),
         now,
         {
             "drawn": list(picked.chosen),
@@ -195,12 +203,14 @@ def replace(
         until = rules.reply_until(now, forum.starts_at)
         person = queries.drawn_as(forum.lot_id, next_code)
         actions.new_participant(forum, now, person_id=person, code=next_code, reply_until=until)
-        inbox.send([person], say(notifications.DRAWN, until=until), actions.url(forum), now)
+        inbox.send_notification(
+            [person], build_message(notifications.DRAWN, until=until), actions.url(forum), now
+        )
         _pass_on(forum, [person], until, now)
     actions.disclose_of(
         forum,
         "forum.replaced",
-        say(REPLACED if next_code else NOBODY_LEFT, forum=forum.code),
+        build_message(REPLACED if next_code else NOBODY_LEFT, forum=forum.code),
         now,
         {"asked_next": next_code, "forum": forum.code, "gone": gone.code, "gone_because": because},
     )
@@ -210,5 +220,7 @@ def _pass_on(forum: Forum, asked: Sequence[int], until: datetime, now: datetime)
     """The workers hear whom no letter reaches, by their numbers on the list, while there is time to answer."""
     if now < until and (unreached := passing_on.unreached(asked, forum.place_id)):
         numbers = [str(n) for n, one in enumerate(queries.asked(forum.id), 1) if one.person_id in unreached]
-        told = say(notifications.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until)
+        told = build_message(
+            notifications.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until
+        )
         passing_on.ask_workers(forum.path, [(told, f"{actions.url(forum)}/run")], now)

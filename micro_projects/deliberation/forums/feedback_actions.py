@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 FEEDBACK = N_(
     "协商会%(forum)s的反馈：意见%(points)d条，采纳%(taken_up)d条，部分采纳%(partly)d条，没有采纳%(refused)d条，理由逐条公开。"
@@ -43,7 +43,7 @@ def note(by: Actor, forum: Forum, text: str, voice: str, name: str, now: datetim
     )
     db.session.add(point)
     db.session.flush()
-    journal.write(by, "forum.note", forum.ref, now, point=number, voice=voice)
+    journal.write_audit_entry(by, "forum.note", forum.ref, now, point=number, voice=voice)
     return point
 
 
@@ -61,13 +61,13 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         point.outcome, point.why = outcome, why.strip()
     db.session.flush()
     forum.answered_at = now
-    journal.move(forum, rules.FORUM, "answer", by=by, at=now)
+    journal.apply_transition(forum, rules.FORUM, "answer", by=by, at=now)
     counts = {o: sum(p.outcome == o for p in points) for o in rules.OUTCOMES}
-    actions.tell_participants(forum, say(notifications.ANSWERED), now)
+    actions.tell_participants(forum, build_message(notifications.ANSWERED), now)
     actions.disclose_of(
         forum,
         "forum.feedback",
-        say(
+        build_message(
             FEEDBACK,
             forum=forum.code,
             points=len(points),
@@ -95,16 +95,20 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     permit(by, "forum.overdue", forum.place_id, forum.path)
     assert forum.feedback_due_at is not None
     forum.overdue_at = now
-    journal.write(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
+    journal.write_audit_entry(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
     holders = people.holders(forum.path, now, [forum.responsible])
-    inbox.send(
-        (h.person_id for h in holders), say(notifications.OVERDUE), actions.url(forum), now, at_once=True
+    inbox.send_notification(
+        (h.person_id for h in holders),
+        build_message(notifications.OVERDUE),
+        actions.url(forum),
+        now,
+        at_once=True,
     )
     until = forum.feedback_due_at
     actions.disclose_of(
         forum,
         "forum.overdue",
-        say(OVERDUE, forum=forum.code, until=until, who=rules.RESPONSIBLE[forum.responsible]),
+        build_message(OVERDUE, forum=forum.code, until=until, who=rules.RESPONSIBLE[forum.responsible]),
         now,
         {"due_at": until.isoformat(), "forum": forum.code, "responsible": forum.responsible},
     )

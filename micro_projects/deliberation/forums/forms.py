@@ -20,7 +20,15 @@ from wtforms.validators import Optional
 
 from micro_projects.deliberation.forums import rules
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, public, required
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    capitals,
+    reject_personal_numbers,
+    require_choice,
+    required,
+    to_half_width,
+)
 
 MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
 
@@ -34,7 +42,7 @@ class Call(Form):
 
     form = RadioField(
         _l("形式"),
-        [chosen()],
+        [require_choice()],
         choices=[
             SelectChoice(key, _l("%(form)s：%(topic)s", form=_l(word), topic=_l(rules.WHAT[key])))
             for key, word in rules.FORMS.items()
@@ -60,7 +68,7 @@ class Call(Form):
     experts = TextAreaField(
         _l("专业人员、说明情况的人"), [at_most(400)], description=_l("一行一位。"), render_kw={"rows": 2}
     )
-    chosen = RadioField(_l("参加人怎样产生"), [chosen()], choices=_choices(rules.CHOSEN))
+    chosen = RadioField(_l("参加人怎样产生"), [require_choice()], choices=_choices(rules.CHOSEN))
     places = IntegerField(_l("名额"), [Optional()], default=20)
     dimensions = SelectMultipleField(
         _l("抽签时按什么配平"),
@@ -107,7 +115,7 @@ class SignUp(Form):
         _l("居民的名册编号"),
         [at_most(40)],
         description=_l("在窗口代办时填写；本人报名不用填。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 
@@ -116,7 +124,7 @@ class NameNumber(Form):
 
     source = StringField(
         _l("公开号码来源"),
-        [required(), at_most(120), public],
+        [required(), at_most(120), reject_personal_numbers],
         description=_l("例如：某一期尚未开奖的彩票；或在居委会当众掷六次骰子。"),
     )
     due_at = DateTimeLocalField(_l("公开号码产生时间"), [required()], format=MOMENT)
@@ -130,9 +138,13 @@ class NameNumber(Form):
 class Note(Form):
     """A point."""
 
-    text = TextAreaField(_l("意见"), [required(), at_most(400), public], render_kw={"rows": 3})
-    voice = RadioField(_l("谁提的"), [chosen()], choices=_choices(rules.VOICES))
-    name = StringField(_l("姓名"), [at_most(40), public], description=_l("本人愿意署名才写，会公开。"))
+    text = TextAreaField(
+        _l("意见"), [required(), at_most(400), reject_personal_numbers], render_kw={"rows": 3}
+    )
+    voice = RadioField(_l("谁提的"), [require_choice()], choices=_choices(rules.VOICES))
+    name = StringField(
+        _l("姓名"), [at_most(40), reject_personal_numbers], description=_l("本人愿意署名才写，会公开。")
+    )
 
 
 class Reason(Form):

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.forums import rules
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
@@ -63,7 +63,7 @@ class ForumPart(Base):
     part: Mapped[str]
     name: Mapped[str] = mapped_column()
     name_told: Mapped[str] = column_property(
-        telling.told(name, Forum.KIND, forum_id, "forum.called", "person")
+        telling.redact_column(name, Forum.KIND, forum_id, "forum.called", "person")
     )
 
 
@@ -97,9 +97,11 @@ class ForumParticipant(HasState, Base):
     came_at: Mapped[datetime | None]
     entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     name_told: Mapped[str] = column_property(
-        telling.told(name, Forum.KIND, forum_id, "forum.called", "person")
+        telling.redact_column(name, Forum.KIND, forum_id, "forum.called", "person")
     )
-    why_told: Mapped[str] = column_property(telling.told(why, Forum.KIND, forum_id, "forum.called", "said"))
+    why_told: Mapped[str] = column_property(
+        telling.redact_column(why, Forum.KIND, forum_id, "forum.called", "said")
+    )
 
 
 class ForumCell(Base):
@@ -139,25 +141,29 @@ class ForumPoint(Base):
     outcome: Mapped[str | None]
     why: Mapped[str] = mapped_column()
     text_told: Mapped[str] = column_property(
-        telling.told(
-            telling.told(text, Forum.KIND, forum_id, "forum.held", "said"),
+        telling.redact_column(
+            telling.redact_column(text, Forum.KIND, forum_id, "forum.held", "said"),
             Forum.KIND,
             forum_id,
             "forum.feedback",
             "said",
         )
     )
-    name_told: Mapped[str] = column_property(telling.told(name, Forum.KIND, forum_id, "forum.held", "person"))
-    why_told: Mapped[str] = column_property(telling.told(why, Forum.KIND, forum_id, "forum.feedback", "said"))
+    name_told: Mapped[str] = column_property(
+        telling.redact_column(name, Forum.KIND, forum_id, "forum.held", "person")
+    )
+    why_told: Mapped[str] = column_property(
+        telling.redact_column(why, Forum.KIND, forum_id, "forum.feedback", "said")
+    )
 
 
-only_steps("forum", rules.FORUM)
-only_steps("forum_participant", rules.PARTICIPANT)
+enforce_transitions("forum", rules.FORUM)
+enforce_transitions("forum_participant", rules.PARTICIPANT)
 for table in ("forum", "forum_participant", "forum_point"):
     never_deleted(table)
 for table in ("forum_part", "forum_cell"):
     append_only(table)
-guard(
+add_check_trigger(
     "forum_fixed",
     "forum",
     when="UPDATE",
@@ -167,7 +173,7 @@ guard(
         "OR COALESCE(NEW.about_id, 0) <> COALESCE(OLD.about_id, 0)"
     ),
 )
-guard(
+add_check_trigger(
     "forum_point_fixed",
     "forum_point",
     when="UPDATE",
@@ -177,13 +183,13 @@ guard(
     ),
 )
 # A point is made while the forum runs; feedback is whole before a forum is answered.
-guard(
+add_check_trigger(
     "forum_point_open",
     "forum_point",
     when="INSERT",
     sqlite_if="NOT EXISTS (SELECT 1 FROM forum f WHERE f.id = NEW.forum_id AND f.state = 'open')",
 )
-guard(
+add_check_trigger(
     "forum_answered",
     "forum",
     when="UPDATE",
@@ -194,7 +200,7 @@ guard(
     ),
 )
 # Never more take part than there are places, where people sign up or are drawn.
-guard(
+add_check_trigger(
     "forum_places",
     "forum_participant",
     when="UPDATE",

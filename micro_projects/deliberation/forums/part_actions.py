@@ -11,9 +11,9 @@ from micro_projects.deliberation.forums import actions, draw_actions, notificati
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ON_ROLL, permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 
 def sign_up(by: Actor, forum: Forum, why: str, now: datetime, *, entry_code: str = "") -> ForumParticipant:
@@ -27,9 +27,11 @@ def sign_up(by: Actor, forum: Forum, why: str, now: datetime, *, entry_code: str
     require(forum.chosen == "open" or why, refusals.EMPTY_WHY)
     row = actions.new_participant(forum, now, person_id=person, why=why, by=by)
     behalf = person if person != by.id else None
-    journal.write(by, "forum.sign_up", forum.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "forum.sign_up", forum.ref, now, on_behalf_of=behalf)
     if forum.chosen == "open":
-        journal.move(row, rules.PARTICIPANT, "take", by=by, at=now, on_behalf_of=behalf, forum=forum.code)
+        journal.apply_transition(
+            row, rules.PARTICIPANT, "take", by=by, at=now, on_behalf_of=behalf, forum=forum.code
+        )
     return row
 
 
@@ -39,9 +41,9 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     require(forum.chosen == "affected" and forum.state in ("called", "open"), refusals.CLOSED)
     require(choice in ("take", "decline"), refusals.UNKNOWN)
     require(choice == "decline" or queries.taking_part(forum.id) < forum.places, refusals.FULL)
-    journal.move(row, rules.PARTICIPANT, choice, by=by, at=now, forum=forum.code)
-    told = say(notifications.CONFIRMED if choice == "take" else notifications.NOT_CONFIRMED)
-    inbox.send([row.person_id], told, actions.url(forum), now, at_once=True)
+    journal.apply_transition(row, rules.PARTICIPANT, choice, by=by, at=now, forum=forum.code)
+    told = build_message(notifications.CONFIRMED if choice == "take" else notifications.NOT_CONFIRMED)
+    inbox.send_notification([row.person_id], told, actions.url(forum), now, at_once=True)
 
 
 def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
@@ -70,15 +72,19 @@ def reply(
     require(forum.state in queries.COMING, refusals.CLOSED)
     leaves = choice == "decline" and not entry_code
     person = _who_leaves(by, forum, participant_id) if leaves else _who(by, forum, entry_code)
-    row = found(queries.of_person(forum.id, person), refusals.NOT_TAKING_PART)
+    row = require_found(queries.of_person(forum.id, person), refusals.NOT_TAKING_PART)
     behalf = person if person != by.id else None
     if choice == "take":
         require(forum.chosen == "lot", refusals.NOT_LOT)
-        journal.move(row, rules.PARTICIPANT, "take", by=by, at=now, on_behalf_of=behalf, forum=forum.code)
+        journal.apply_transition(
+            row, rules.PARTICIPANT, "take", by=by, at=now, on_behalf_of=behalf, forum=forum.code
+        )
         return
     require(choice == "decline", refusals.UNKNOWN)
     act = "decline" if row.state == "asked" else "leave"
-    journal.move(row, rules.PARTICIPANT, act, by=by, at=now, on_behalf_of=behalf, forum=forum.code)
+    journal.apply_transition(
+        row, rules.PARTICIPANT, act, by=by, at=now, on_behalf_of=behalf, forum=forum.code
+    )
     if forum.chosen == "lot" and forum.state == "drawing" and now < forum.starts_at:
         draw_actions.replace(by, forum, row, act, now, ahead)
 
@@ -87,7 +93,7 @@ def silent(by: Actor, row: ForumParticipant, now: datetime, ahead: draw_actions.
     """The clock: somebody drawn did not answer in time; the next is asked."""
     forum = db.session.get_one(Forum, row.forum_id)
     permit(by, "forum.silent", forum.place_id, forum.path)
-    journal.move(row, rules.PARTICIPANT, "pass", by=by, at=now, forum=forum.code)
+    journal.apply_transition(row, rules.PARTICIPANT, "pass", by=by, at=now, forum=forum.code)
     draw_actions.replace(by, forum, row, "pass", now, ahead)
 
 
@@ -99,18 +105,18 @@ def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> N
     require(row.came_at is None, refusals.CAME_ALREADY)
     if row.state == "asked":
         require(forum.chosen == "lot", refusals.NOT_TAKING_PART)
-        journal.move(row, rules.PARTICIPANT, "take", by=by, at=now, forum=forum.code)
+        journal.apply_transition(row, rules.PARTICIPANT, "take", by=by, at=now, forum=forum.code)
     row.came_at = now
     db.session.flush()
-    journal.write(by, "forum.check_in", forum.ref, now, participant=row.id)
+    journal.write_audit_entry(by, "forum.check_in", forum.ref, now, participant=row.id)
 
 
 def _who_leaves(by: Actor, forum: Forum, participant_id: int) -> int:
     if not participant_id:
         return by.id
     require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
-    row = found(queries.participant(forum.id, participant_id), refusals.NOT_TAKING_PART)
-    return found(row.person_id if row.state != "out" else None, refusals.NOT_TAKING_PART)
+    row = require_found(queries.participant(forum.id, participant_id), refusals.NOT_TAKING_PART)
+    return require_found(row.person_id if row.state != "out" else None, refusals.NOT_TAKING_PART)
 
 
 def _who(by: Actor, forum: Forum, entry_code: str) -> int:

@@ -13,8 +13,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.expressions import fixed, starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.expressions import inline_literal, starts_with
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.forums.models import (
     Forum,
     ForumCell,
@@ -25,9 +25,9 @@ from micro_projects.deliberation.forums.models import (
 from micro_projects.deliberation.forums.refusals import NO_FORUM
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
-from micro_projects.disclosure.redactions.telling import told
+from micro_projects.disclosure.redactions.telling import redact_column
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 COMING = ("called", "drawing", "open")
@@ -48,8 +48,8 @@ class Page(NamedTuple):
 
 def page(code: str) -> Page:
     """The forum of that code with what its page shows: one statement; refused (404) when there is none."""
-    subject = another(SubjectRow, "subject")
-    why = told(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
+    subject = get_alias(SubjectRow, "subject")
+    why = redact_column(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
     query = (
         _joined(select(Forum, Place, Lot, subject.code, Proposal.title, why).select_from(Forum))
         .join(Place, Place.id == SubjectRow.place_id)
@@ -58,13 +58,13 @@ def page(code: str) -> Page:
         .outerjoin(Proposal, Proposal.id == Forum.about_id)
         .where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
     )
-    return Page(*found(db.session.execute(query).first(), NO_FORUM))
+    return Page(*require_found(db.session.execute(query).first(), NO_FORUM))
 
 
 def forum(code: str) -> Forum:
     """The forum of that code; refused (404) when there is none."""
     query = _joined(select(Forum)).where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
-    one: Forum = found(db.session.scalar(query), NO_FORUM)
+    one: Forum = require_found(db.session.scalar(query), NO_FORUM)
     return one
 
 
@@ -236,7 +236,7 @@ def of_person(forum_id: int, person_id: int) -> ForumParticipant | None:
     query = select(ForumParticipant).where(
         ForumParticipant.forum_id == forum_id,
         ForumParticipant.person_id == person_id,
-        ForumParticipant.state != fixed("out"),
+        ForumParticipant.state != inline_literal("out"),
     )
     return db.session.scalar(query.order_by(ForumParticipant.id.desc()).limit(1))
 

@@ -19,18 +19,18 @@ from micro_projects.deliberation.forums import (
 from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import NameNumber, Note, Reason
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
-from micro_projects.kernel.refusal import found, require
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding
+from micro_projects.web.transactions import begin_create, begin_write
 
 
 @bp.get("/forums/<code>/run")
@@ -42,7 +42,7 @@ def run(code: str) -> Any:
 
 def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     one = queries.page(code)
-    require(may(me(), "forum.open", one.place.id, one.place.path), NOT_ALLOWED)
+    require(may(get_actor(), "forum.open", one.place.id, one.place.path), NOT_ALLOWED)
     rows = queries.numbered(one.forum.id)
     context = {"number": NameNumber(None), "note": Note(None), "cancelling": Reason(None), **forms}
     return render_template(
@@ -54,7 +54,7 @@ def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         points=queries.points(one.forum.id),
         ready=rules.may_open(now(), one.forum.starts_at)
         and (one.forum.chosen != "lot" or one.forum.drawn_at is not None),
-        at_counter=me().holds(frozenset({"worker"}), one.place.path),
+        at_counter=get_actor().holds(frozenset({"worker"}), one.place.path),
         before=now() < one.forum.starts_at,
         words=rules,
         extra=extra,
@@ -73,8 +73,10 @@ def prepare_draw(code: str) -> Any:
     form, ahead = NameNumber(), draw_actions.frozen(queries.forum(code))
     return handle_form(
         form,
-        lambda at: draw_actions.prepare(me(), queries.forum(code), form.source.data, form.when(), at, ahead),
-        lambda refused: _run(code, lines(refused), number=form),
+        lambda at: draw_actions.prepare(
+            get_actor(), queries.forum(code), form.source.data, form.when(), at, ahead
+        ),
+        lambda refused: _run(code, format_refusal_lines(refused), number=form),
         lambda lot: url_for("notices.lot", code=lot.code),
     )
 
@@ -83,8 +85,8 @@ def prepare_draw(code: str) -> Any:
 @allow("forum.open")
 def open_forum(code: str) -> Any:
     """It begins."""
-    with act() as at:
-        actions.open_forum(me(), queries.forum(code), at)
+    with begin_write() as at:
+        actions.open_forum(get_actor(), queries.forum(code), at)
     return _back(code)
 
 
@@ -92,9 +94,9 @@ def open_forum(code: str) -> Any:
 @allow("forum.confirm")
 def confirm(code: str, number: int) -> Any:
     """Whether somebody is directly affected."""
-    with act() as at:
+    with begin_write() as at:
         forum, row = _row(code, number)
-        part_actions.confirm(me(), forum, row, request.form.get("choice", ""), at)
+        part_actions.confirm(get_actor(), forum, row, request.form.get("choice", ""), at)
     return _back(code)
 
 
@@ -102,15 +104,15 @@ def confirm(code: str, number: int) -> Any:
 @allow("forum.check_in")
 def check_in(code: str, number: int) -> Any:
     """Somebody is here."""
-    with act() as at:
+    with begin_write() as at:
         forum, row = _row(code, number)
-        part_actions.check_in(me(), forum, row, at)
+        part_actions.check_in(get_actor(), forum, row, at)
     return _back(code)
 
 
 def _row(code: str, number: int) -> tuple[Forum, ForumParticipant]:
     forum = queries.forum(code)
-    return forum, found(queries.participant(forum.id, number), refusals.NOT_TAKING_PART)
+    return forum, require_found(queries.participant(forum.id, number), refusals.NOT_TAKING_PART)
 
 
 @bp.post("/forums/<code>/points")
@@ -121,11 +123,11 @@ def note(code: str) -> Any:
     return handle_form(
         form,
         lambda at: feedback_actions.note(
-            me(), queries.forum(code), form.text.data, form.voice.data, form.name.data or "", at
+            get_actor(), queries.forum(code), form.text.data, form.voice.data, form.name.data or "", at
         ),
-        lambda refused: _run(code, lines(refused), note=form),
+        lambda refused: _run(code, format_refusal_lines(refused), note=form),
         lambda _: _back(code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -134,7 +136,7 @@ def note(code: str) -> Any:
 def hold(code: str) -> Any:
     """It is over; what was said is published."""
     with publish() as at:
-        actions.hold(me(), queries.forum(code), at)
+        actions.hold(get_actor(), queries.forum(code), at)
     return redirect(url_for("forums.forum", code=code), 303)
 
 
@@ -145,8 +147,8 @@ def cancel(code: str) -> Any:
     form = Reason()
     return handle_form(
         form,
-        lambda at: actions.cancel(me(), queries.forum(code), form.reason.data, at),
-        lambda refused: _run(code, lines(refused), cancelling=form),
+        lambda at: actions.cancel(get_actor(), queries.forum(code), form.reason.data, at),
+        lambda refused: _run(code, format_refusal_lines(refused), cancelling=form),
         url_for("forums.forum", code=code),
         within=publish,
     )
@@ -162,7 +164,7 @@ def feedback(code: str) -> Any:
 def _feedback(code: str, extra: list[str] | None = None) -> str:
     one = queries.page(code)
     own = one.forum
-    require(me().holds(frozenset({own.responsible}), own.path), NOT_ALLOWED)
+    require(get_actor().holds(frozenset({own.responsible}), own.path), NOT_ALLOWED)
     return render_template(
         "deliberation/forums/feedback.html",
         forum=own,
@@ -179,14 +181,16 @@ def _feedback(code: str, extra: list[str] | None = None) -> str:
 def feedback_post(code: str) -> Any:
     """Publish what became of every point."""
     typed = request.form
-    numbers = [whole(k.removeprefix("why-")) for k in typed if k.startswith("why-")]
+    numbers = [parse_integer(k.removeprefix("why-")) for k in typed if k.startswith("why-")]
     answers = {
-        n: (typed.get(f"outcome-{n}", ""), prose(typed.get(f"why-{n}", ""))) for n in numbers if n is not None
+        n: (typed.get(f"outcome-{n}", ""), clean_paragraphs(typed.get(f"why-{n}", "")))
+        for n in numbers
+        if n is not None
     }
     return handle_form(
         None,
-        lambda at: feedback_actions.feedback(me(), queries.forum(code), answers, at),
-        lambda refused: _feedback(code, lines(refused)),
+        lambda at: feedback_actions.feedback(get_actor(), queries.forum(code), answers, at),
+        lambda refused: _feedback(code, format_refusal_lines(refused)),
         url_for("forums.forum", code=code),
         within=publish,
     )
@@ -197,8 +201,8 @@ def feedback_post(code: str) -> Any:
 def sign_in_sheet(code: str) -> Any:
     """The sheet for the door."""
     one = queries.page(code)
-    require(may(me(), "forum.check_in", one.place.id, one.place.path), NOT_ALLOWED)
-    return documents.printed(lambda: _sheet(code), f"{code}-sign-in")
+    require(may(get_actor(), "forum.check_in", one.place.id, one.place.path), NOT_ALLOWED)
+    return documents.send_pdf(lambda: _sheet(code), f"{code}-sign-in")
 
 
 def _sheet(code: str) -> Document:

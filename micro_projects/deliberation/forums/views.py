@@ -14,13 +14,13 @@ from micro_projects.deliberation.forums.blueprint import bp
 from micro_projects.deliberation.forums.forms import Call, SignUp
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/c/<place>/forums")
@@ -33,7 +33,7 @@ def forums(place: str) -> Any:
         "deliberation/forums/forums.html",
         place=community,
         page=page(rows, lambda f: f.id),
-        may_call=may(me_or_none(), "forum.call", community.id, community.path),
+        may_call=may(get_actor_or_none(), "forum.call", community.id, community.path),
         forms=rules.FORMS,
         states=rules.STATES,
     )
@@ -48,7 +48,7 @@ def call(place: str) -> Any:
 
 def _own(place: str) -> Place:
     community = places.community(place)
-    require(may(me(), "forum.call", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "forum.call", community.id, community.path), NOT_ALLOWED)
     return community
 
 
@@ -70,8 +70,8 @@ def call_post(place: str) -> Any:
     community, form = _own(place), Call()
     return handle_form(
         form,
-        lambda at: actions.call(me(), community, _plan(form), at),
-        lambda refused: _call(community, form, lines(refused)),
+        lambda at: actions.call(get_actor(), community, _plan(form), at),
+        lambda refused: _call(community, form, format_refusal_lines(refused)),
         lambda forum: url_for("forums.forum", code=forum.code),
         within=publish,
     )
@@ -105,7 +105,7 @@ def forum(code: str) -> Any:
 def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
     """The page, with the form somebody is filling in."""
     one = queries.page(code)
-    own, place, who = one.forum, one.place, me_or_none()
+    own, place, who = one.forum, one.place, get_actor_or_none()
     rows = queries.numbered(own.id)
     mine = next((p for p in rows if who and p.row.person_id == who.person_id and p.row.state != "out"), None)
     listed = bool(who and who.roll_entry(place.id) is not None)
@@ -148,9 +148,9 @@ def sign_up(code: str) -> Any:
     return handle_form(
         form,
         lambda at: part_actions.sign_up(
-            me(), queries.forum(code), form.why.data or "", at, entry_code=form.entry.data or ""
+            get_actor(), queries.forum(code), form.why.data or "", at, entry_code=form.entry.data or ""
         ),
-        lambda refused: forum_page(code, form, lines(refused)),
+        lambda refused: forum_page(code, form, format_refusal_lines(refused)),
         url_for("forums.forum", code=code),
     )
 
@@ -160,10 +160,10 @@ def sign_up(code: str) -> Any:
 def reply(code: str) -> Any:
     """Say yes or no to a draw, or leave; a worker who notes it for somebody stays with the list."""
     choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
-    whose = whole(request.form.get("participant", "")) or 0
-    ahead = part_actions.lineup_for(me(), queries.forum(code)) if choice == "decline" else None
-    with act() as at:
+    whose = parse_integer(request.form.get("participant", "")) or 0
+    ahead = part_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None
+    with begin_write() as at:
         part_actions.reply(
-            me(), queries.forum(code), choice, at, entry_code=entry, participant_id=whose, ahead=ahead
+            get_actor(), queries.forum(code), choice, at, entry_code=entry, participant_id=whose, ahead=ahead
         )
     return redirect(url_for("forums.run" if entry or whose else "forums.forum", code=code), 303)

@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
@@ -42,12 +42,12 @@ def open_conversation(
 ) -> Conversation:
     """Put a question to a community, with the statements it begins with; nothing of it changes afterwards."""
     permit(by, "conversation.open", place.id, place.path)
-    question, about = line(question), prose(about)
+    question, about = clean_line(question), clean_paragraphs(about)
     require(question, rules.EMPTY)
     require(len(question) <= rules.LONGEST_QUESTION, rules.TOO_LONG, most=rules.LONGEST_QUESTION)
     require(len(about) <= rules.LONGEST_ABOUT, rules.TOO_LONG, most=rules.LONGEST_ABOUT)
     require(rules.right_period(*period, now), rules.WRONG_TIME)
-    seeds = [line(seed) for seed in seeds]
+    seeds = [clean_line(seed) for seed in seeds]
     require(rules.right_seeds(seeds), rules.WRONG_SEEDS)
     require(proposal is None or proposal.place_id == place.id, rules.ELSEWHERE)
     require(proposal is None or proposal.state not in GONE, IS_GONE)
@@ -72,7 +72,7 @@ def open_conversation(
     db.session.flush()
     for number, text in enumerate(seeds, 1):
         _add(row, number, text, by.id, True, now)
-    journal.write(by, "conversation.open", row.ref, now, statements=len(seeds))
+    journal.write_audit_entry(by, "conversation.open", row.ref, now, statements=len(seeds))
     return row
 
 
@@ -83,7 +83,7 @@ def say(
     permit(by, "conversation.say", conversation.place_id, conversation.path)
     _require_open(conversation, now)
     speaker = _speaker(by, conversation, entry)
-    words = line(words)
+    words = clean_line(words)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
     written = queries.written_by(conversation.id, speaker)
@@ -92,17 +92,21 @@ def say(
     require(len(there) < rules.MOST_STATEMENTS, rules.FULL)
     require(words not in there, rules.SAID_ALREADY)
     pack = cycles.pack_of(conversation.place_id)
-    conduct_actions.may_say(by, conversation.place_id, conversation.path, now, pack, speaker=speaker)
+    conduct_actions.enforce_posting_limit(
+        by, conversation.place_id, conversation.path, now, pack, speaker=speaker
+    )
     row = _add(conversation, len(there) + 1, words, speaker, False, now)
     other = None if by.person_id == speaker else speaker
-    journal.write(by, "conversation.say", conversation.ref, now, on_behalf_of=other, statement=row.number)
+    journal.write_audit_entry(
+        by, "conversation.say", conversation.ref, now, on_behalf_of=other, statement=row.number
+    )
     return row
 
 
 def _add(
     conversation: Conversation, number: int, words: str, author: int, seed: bool, now: datetime
 ) -> Statement:
-    pii.require_none(words)
+    pii.require_no_personal_numbers(words)
     row = Statement(
         conversation_id=conversation.id,
         number=number,
@@ -116,7 +120,7 @@ def _add(
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.note_said("statement", row.id, author, conversation.place_id, now)
+    conduct_actions.register_contribution("statement", row.id, author, conversation.place_id, now)
     return row
 
 
@@ -161,7 +165,7 @@ def _answer(
         )
         db.session.add(participant)
         other = None if by.person_id == person else person
-        journal.write(by, "conversation.answer", conversation.ref, now, on_behalf_of=other)
+        journal.write_audit_entry(by, "conversation.answer", conversation.ref, now, on_behalf_of=other)
     participant.answers += _set(conversation, entry_id, given)
     if new:
         conversation.participants += 1

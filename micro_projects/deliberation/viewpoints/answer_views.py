@@ -18,12 +18,12 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 MOST_SKIPPED = 60
 
@@ -34,15 +34,15 @@ def answering(code: str) -> Any:
     """The next statement with its three answers; or, asked for by number, that one again."""
     sheet = queries.sheet(code)
     c = sheet.conversation
-    entry = listed(me(), c)
+    entry = listed(get_actor(), c)
     mine, skipped = queries.mine(c.id, entry), _skipped()
     statements = queries.statements(c.id)
-    wanted = whole(request.args.get("statement", ""))
+    wanted = parse_integer(request.args.get("statement", ""))
     waiting = [s for s in statements if s.id not in mine.answered]
     heard = [Heard(s.number, s.agree, s.disagree, s.passed) for s in waiting]
     following = rules.next_statement(heard, skipped)
     by_number: dict[int | None, Statement] = {s.number: s for s in statements}
-    written = queries.written_by(c.id, me().id)
+    written = queries.written_by(c.id, get_actor().id)
     return render_template(
         "deliberation/viewpoints/answer.html",
         sheet=sheet,
@@ -59,7 +59,7 @@ def answering(code: str) -> Any:
 
 def _skipped() -> list[int]:
     typed = request.values.get("skip", "", type=str)[:400].split(",")
-    return [n for one in typed if (n := whole(one))][-MOST_SKIPPED:]
+    return [n for one in typed if (n := parse_integer(one))][-MOST_SKIPPED:]
 
 
 @bp.post("/conversations/<code>/answer")
@@ -67,10 +67,10 @@ def _skipped() -> list[int]:
 def answer(code: str) -> Any:
     """Keep one answer; on to the next statement."""
     Form().validate()
-    with act() as at:
+    with begin_write() as at:
         c = queries.conversation(code)
-        number = whole(request.form.get("statement", "")) or 0
-        actions.answer(me(), c, number, request.form.get("answer", ""), at)
+        number = parse_integer(request.form.get("statement", "")) or 0
+        actions.answer(get_actor(), c, number, request.form.get("answer", ""), at)
     skipped = ",".join(str(n) for n in _skipped())
     return redirect(url_for("viewpoints.answering", code=code, skip=skipped or None), 303)
 
@@ -91,14 +91,14 @@ def say(code: str) -> Any:
     def do(at: datetime) -> None:
         c = queries.conversation(code)
         entry = resident(form.resident.data, c.place_id)
-        actions.say(me(), c, form.text.data, at, entry=entry)
+        actions.say(get_actor(), c, form.text.data, at, entry=entry)
 
     return handle_form(
         form,
         do,
-        lambda refused: _saying_page(code, form, lines(refused)),
+        lambda refused: _saying_page(code, form, format_refusal_lines(refused)),
         url_for("viewpoints.conversation", code=code, _anchor="statements"),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -108,7 +108,7 @@ def resident(typed: str | None, place_id: int) -> RollEntry | None:
 
 
 def _saying_page(code: str, form: StatementForm, extra: Any = ()) -> str:
-    sheet, actor = queries.sheet(code), me()
+    sheet, actor = queries.sheet(code), get_actor()
     c = sheet.conversation
     worker = is_worker(actor, c.path)
     require(worker or actor.roll_entry(c.place_id) is not None, rules.NOT_LISTED)
@@ -141,27 +141,27 @@ def counter_post(code: str) -> Any:
     def do(at: datetime) -> None:
         c = queries.conversation(code)
         entry = proposals.entry_typed(form.resident.data, c.place_id)
-        actions.answer_for(me(), c, entry, _ticked(), at)
+        actions.answer_for(get_actor(), c, entry, _ticked(), at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _counter_page(code, form, lines(refused)),
+        lambda refused: _counter_page(code, form, format_refusal_lines(refused)),
         url_for("viewpoints.counter", code=code, kept=1),
-        within=act,
+        within=begin_write,
     )
 
 
 def _ticked() -> dict[int, str]:
     """What was ticked, by the statements' numbers; what stayed open is left out."""
     fields = {name.removeprefix("statement-"): value for name, value in request.form.items() if value}
-    return {number: value for name, value in fields.items() if (number := whole(name))}
+    return {number: value for name, value in fields.items() if (number := parse_integer(name))}
 
 
 def _counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
     sheet = queries.sheet(code)
     c = sheet.conversation
-    require(may(me(), "conversation.answer_for", c.place_id, c.path), NOT_ALLOWED)
+    require(may(get_actor(), "conversation.answer_for", c.place_id, c.path), NOT_ALLOWED)
     return render_template(
         "deliberation/viewpoints/counter.html",
         sheet=sheet,

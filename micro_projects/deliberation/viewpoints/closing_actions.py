@@ -28,7 +28,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CLOSED = N_(
     "观点征集“%(question)s”结束：%(participants)d位居民参加，观点和按组的统计附后，不含任何个人的回答。"
@@ -55,7 +55,9 @@ def keep_groups(
     require(conversation.state == "open", rules.NOT_OPEN)
     _keep(conversation.id, version, found, now)
     _note_clusters(conversation.id, clusters)
-    journal.write(by, "conversation.group", conversation.ref, now, version=version, groups=len(found.sizes))
+    journal.write_audit_entry(
+        by, "conversation.group", conversation.ref, now, version=version, groups=len(found.sizes)
+    )
 
 
 def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
@@ -91,7 +93,9 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at, rules.NOT_OPEN)
     _keep(conversation.id, conversation.answers, found, now)
-    journal.move(conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants)
+    journal.apply_transition(
+        conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants
+    )
     if sum(_linked(conversation.id).values()) <= AT_ONCE:
         cut_some(conversation.id)
         disclose_closed(conversation, commitment(conversation.id), now)
@@ -102,9 +106,9 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
     found = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
     told = {"question": conversation.question, "participants": conversation.participants}
-    public = say(sentence, **told, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {}))
-    letter = public if sentence == TOO_FEW else say(ENDED, question=conversation.question)
-    inbox.send([conversation.opened_by], letter, _url(conversation), now)
+    public = build_message(sentence, **told, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {}))
+    letter = public if sentence == TOO_FEW else build_message(ENDED, question=conversation.question)
+    inbox.send_notification([conversation.opened_by], letter, _url(conversation), now)
     disclose_about(
         conversation,
         "conversation.closed",
@@ -173,7 +177,7 @@ def _facts(conversation: Conversation, found: Result) -> dict[str, object]:
         "participants": conversation.participants,
         "topic": conversation.question,
         "statements": [
-            {"statement": s.number, "text": own_parts.said(s.text)}
+            {"statement": s.number, "text": own_parts.mark_user_text(s.text)}
             for s in queries.statements(conversation.id)
         ],
         **results.published(found),

@@ -8,7 +8,15 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.viewpoints import rules
-from micro_projects.web.forms import Form, at_most, capitals, chosen, narrow, public, required
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    capitals,
+    reject_personal_numbers,
+    require_choice,
+    required,
+    to_half_width,
+)
 
 
 class ConversationForm(Form):
@@ -16,12 +24,12 @@ class ConversationForm(Form):
 
     question = StringField(
         _l("征集的问题"),
-        [required(_l("请写一个问题。")), at_most(rules.LONGEST_QUESTION), public],
+        [required(_l("请写一个问题。")), at_most(rules.LONGEST_QUESTION), reject_personal_numbers],
         description=_l("一句话，比如“小区要不要限制电动车进楼道？”"),
     )
     about = TextAreaField(
         _l("背景"),
-        [Optional(), at_most(rules.LONGEST_ABOUT), public],
+        [Optional(), at_most(rules.LONGEST_ABOUT), reject_personal_numbers],
         description=_l("表态之前该知道的：现状、已经定了什么、还能改什么。"),
     )
     proposal = StringField(
@@ -57,7 +65,7 @@ class StatementForm(Form):
         _l("代哪位居民写"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 
@@ -68,7 +76,7 @@ class CounterForm(Form):
         _l("代哪位居民表态"),
         [required(_l("请填写居民。")), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 
@@ -77,7 +85,7 @@ class ArgumentForm(Form):
 
     side = RadioField(
         _l("赞成还是反对"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(v)) for k, v in rules.SIDES.items()],
     )
     text = TextAreaField(
@@ -89,7 +97,7 @@ class ArgumentForm(Form):
         _l("代哪位居民写"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 
@@ -98,7 +106,7 @@ class PickForm(Form):
 
     side = RadioField(
         _l("赞成还是反对"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(v)) for k, v in rules.SIDES.items()],
     )
     text = TextAreaField(

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.deliberation.conduct.rules import Said
+from micro_projects.deliberation.conduct.rules import ContributionText
 from micro_projects.deliberation.viewpoints import desk_queries, part
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
@@ -24,7 +24,7 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
     return {row[0]: Described(row[1], f"/conversations/{row[2]}") for row in db.session.execute(query)}
 
 
-def statements_said(ids: Sequence[int]) -> dict[int, Said]:
+def statements_said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Statements as they were said; on their page nobody's name stands."""
     query = (
         select(Statement, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
@@ -32,12 +32,12 @@ def statements_said(ids: Sequence[int]) -> dict[int, Said]:
         .where(Statement.id.in_(ids))
     )
     return {
-        row[0].id: Said(row[0].author_id, row[0].text, f"/conversations/{row[1]}", row[2], row[3])
+        row[0].id: ContributionText(row[0].author_id, row[0].text, f"/conversations/{row[1]}", row[2], row[3])
         for row in db.session.execute(query)
     }
 
 
-def arguments_said(ids: Sequence[int]) -> dict[int, Said]:
+def arguments_said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Arguments as they were said."""
     query = (
         select(Argument, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
@@ -45,7 +45,9 @@ def arguments_said(ids: Sequence[int]) -> dict[int, Said]:
         .where(Argument.id.in_(ids))
     )
     return {
-        row[0].id: Said(row[0].author_id, row[0].text, f"/proposals/{row[1]}/arguments", row[2], row[3])
+        row[0].id: ContributionText(
+            row[0].author_id, row[0].text, f"/proposals/{row[1]}/arguments", row[2], row[3]
+        )
         for row in db.session.execute(query)
     }
 

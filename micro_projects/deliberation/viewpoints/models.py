@@ -10,8 +10,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.indexes import by_thousands
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.indexes import limit_column_statistics
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.viewpoints.arguments import models as argument_models
 from micro_projects.deliberation.viewpoints.rules import MACHINE
 from micro_projects.extensions import Base
@@ -125,15 +125,15 @@ class OpinionResult(Base):
     """Canonical JSON of `results.Result`: counts by statement and group, never a person."""
 
 
-by_thousands(Stance.conversation_id, Stance.statement_id, Participant.conversation_id)
-by_thousands(StanceKept.conversation_id, StanceKept.statement_id)
+limit_column_statistics(Stance.conversation_id, Stance.statement_id, Participant.conversation_id)
+limit_column_statistics(StanceKept.conversation_id, StanceKept.statement_id)
 
-only_steps("conversation", MACHINE)
+enforce_transitions("conversation", MACHINE)
 never_deleted("conversation")
 never_deleted("statement")
 append_only("stance_kept")
 never_deleted("opinion_result")
-guard(
+add_check_trigger(
     "statement_fixed",
     "statement",
     when="UPDATE",
@@ -141,7 +141,7 @@ guard(
     sqlite_if="1=1",
     postgres_if="TRUE",
 )
-guard(
+add_check_trigger(
     "conversation_fixed",
     "conversation",
     when="UPDATE",
@@ -155,14 +155,14 @@ _LISTED = (
     "EXISTS (SELECT 1 FROM roll_entry e JOIN subject s ON s.place_id = e.place_id "
     "WHERE e.id = NEW.entry_id AND e.removed_at IS NULL AND s.id = NEW.conversation_id)"
 )
-guard(
+add_check_trigger(
     "stance_taken",
     "stance",
     when="INSERT",
     sqlite_if="NOT (" + _OPEN.format(row="NEW") + f" AND {_LISTED})",
 )
-guard("stance_changed", "stance", when="UPDATE", sqlite_if="NOT " + _OPEN.format(row="OLD"))
-guard(
+add_check_trigger("stance_changed", "stance", when="UPDATE", sqlite_if="NOT " + _OPEN.format(row="OLD"))
+add_check_trigger(
     "stance_moved",
     "stance",
     when="UPDATE",
@@ -171,12 +171,14 @@ guard(
     postgres_if="TRUE",
 )
 for table in ("stance", "participant"):  # the link is cut at closing, and not before
-    guard(f"{table}_cut", table, when="DELETE", sqlite_if=_OPEN.format(row="OLD"))
-guard(
+    add_check_trigger(f"{table}_cut", table, when="DELETE", sqlite_if=_OPEN.format(row="OLD"))
+add_check_trigger(
     "participant_taken",
     "participant",
     when="INSERT",
     sqlite_if="NOT (" + _OPEN.format(row="NEW") + f" AND {_LISTED})",
 )
-guard("stance_kept_closed", "stance_kept", when="INSERT", sqlite_if=_OPEN.format(row="NEW"))
-guard("opinion_result_closed", "opinion_result", when="UPDATE", sqlite_if="NOT " + _OPEN.format(row="OLD"))
+add_check_trigger("stance_kept_closed", "stance_kept", when="INSERT", sqlite_if=_OPEN.format(row="NEW"))
+add_check_trigger(
+    "opinion_result_closed", "opinion_result", when="UPDATE", sqlite_if="NOT " + _OPEN.format(row="OLD")
+)

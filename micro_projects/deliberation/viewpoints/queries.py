@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, Executable, and_, func, literal, or_, sele
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.viewpoints import rules
 from micro_projects.deliberation.viewpoints.groups.results import Result, read
@@ -24,7 +24,7 @@ from micro_projects.deliberation.viewpoints.models import (
 )
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -35,7 +35,7 @@ def _by_code(code: str) -> ColumnElement[bool]:
 def conversation(code: str) -> Conversation:
     """The conversation of an address; refused (404) when there is none."""
     query = select(Conversation).join(SubjectRow, SubjectRow.id == Conversation.id).where(_by_code(code))
-    return found(db.session.scalar(query), rules.NO_CONVERSATION)
+    return require_found(db.session.scalar(query), rules.NO_CONVERSATION)
 
 
 def by_id(conversation_id: int) -> Conversation:
@@ -61,7 +61,7 @@ class Sheet(NamedTuple):
 
 def sheet(code: str) -> Sheet:
     """A conversation's page; refused (404) when there is none."""
-    of = another(SubjectRow, "of")
+    of = get_alias(SubjectRow, "of")
     query = (
         select(Conversation, Place, Proposal.title, of.code, OpinionResult)
         .join(SubjectRow, SubjectRow.id == Conversation.id)
@@ -71,7 +71,7 @@ def sheet(code: str) -> Sheet:
         .outerjoin(OpinionResult, OpinionResult.conversation_id == Conversation.id)
         .where(_by_code(code))
     )
-    row = found(db.session.execute(query).first(), rules.NO_CONVERSATION)
+    row = require_found(db.session.execute(query).first(), rules.NO_CONVERSATION)
     return Sheet(*row)
 
 
@@ -101,7 +101,7 @@ def statements(conversation_id: int) -> list[Statement]:
 def statement(conversation_id: int, number: int) -> Statement:
     """One of them, hidden or not; refused (404) when there is none."""
     query = select(Statement).where(Statement.conversation_id == conversation_id, Statement.number == number)
-    return found(db.session.scalar(query), rules.NO_STATEMENT)
+    return require_found(db.session.scalar(query), rules.NO_STATEMENT)
 
 
 def ids_of(conversation_id: int, numbers: Sequence[int]) -> dict[int, int]:

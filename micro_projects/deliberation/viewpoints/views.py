@@ -21,11 +21,11 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/c/<place>/conversations")
@@ -38,7 +38,7 @@ def listing(place: str) -> Any:
         "deliberation/viewpoints/list.html",
         place=community,
         page=paging.page(rows, lambda row: row.id),
-        may_open=may(me_or_none(), "conversation.open", community.id, community.path),
+        may_open=may(get_actor_or_none(), "conversation.open", community.id, community.path),
         at=now(),
     )
 
@@ -64,14 +64,14 @@ def opening_post(place: str) -> Any:
             form.about.data or "",
             period(form.opens_on.data, form.closes_on.data, at),
         )
-        return actions.open_conversation(me(), community, *asked, seeds, at, proposal=about).code
+        return actions.open_conversation(get_actor(), community, *asked, seeds, at, proposal=about).code
 
     return handle_form(
         form,
         do,
-        lambda refused: _opening_page(place, form, lines(refused)),
+        lambda refused: _opening_page(place, form, format_refusal_lines(refused)),
         lambda code: url_for("viewpoints.conversation", code=code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -83,7 +83,7 @@ def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datet
 
 def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
     community = places.place(place)
-    require(may(me(), "conversation.open", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "conversation.open", community.id, community.path), NOT_ALLOWED)
     return render_template("deliberation/viewpoints/new.html", place=community, form=form, extra=list(extra))
 
 
@@ -91,7 +91,7 @@ def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
 @allow("viewpoint.read")
 def conversation(code: str) -> Any:
     """The question, what is open to the reader, and the result where enough people took part."""
-    actor, sheet, at = me_or_none(), queries.sheet(code), now()
+    actor, sheet, at = get_actor_or_none(), queries.sheet(code), now()
     c = sheet.conversation
     found = sheet.read
     known = results.shown(found) if found and not rules.missing(c.participants) else None
@@ -110,7 +110,7 @@ def conversation(code: str) -> Any:
         missing=rules.missing(c.participants - waiting),
         statements=statements,
         text={s.number: s.text for s in statements},
-        tokens=conduct.standing_of({"statement": [s.id for s in statements]}) if actor else {},
+        tokens=conduct.load_moderation_status({"statement": [s.id for s in statements]}) if actor else {},
         listed=entry is not None,
         mine=queries.mine(c.id, entry) if entry is not None and c.state == "open" else None,
         worker=may(actor, "conversation.answer_for", c.place_id, c.path),

@@ -20,7 +20,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 FOUND = {
     "gone": N_("公示%(notice)s贴在%(board)s的那一张不见了，从%(since)s起算；由社区工作者重新张贴。"),
@@ -43,9 +43,14 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
         return
     require(all(one.told_by != by.id for one in waiting), rules.TOLD_ALREADY)
     db.session.add(SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
-    journal.write(by, "notice.tell_down", _ref(notice), now, notice=notice.code)
+    journal.write_audit_entry(by, "notice.tell_down", _ref(notice), now, notice=notice.code)
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
-    press(workers, say(HINT, notice=notice.code, board=hung.report.board), f"/notices/{notice.code}", now)
+    press(
+        workers,
+        build_message(HINT, notice=notice.code, board=hung.report.board),
+        f"/notices/{notice.code}",
+        now,
+    )
 
 
 def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> None:
@@ -58,7 +63,7 @@ def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> No
         return
     for one in waiting:
         one.seen_by, one.seen_at, one.found = by.id, now, False
-    journal.write(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=False)
+    journal.write_audit_entry(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=False)
 
 
 def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetime) -> None:
@@ -69,7 +74,7 @@ def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetim
     board, since = hung.report.board, first.told_at
     disclose(
         "notice.down",
-        say(FOUND[first.what], notice=notice.code, board=board, since=since),
+        build_message(FOUND[first.what], notice=notice.code, board=board, since=since),
         place_id=notice.place_id,
         path=notice.path,
         at=now,
@@ -77,7 +82,7 @@ def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetim
         code=notice.code,
         facts={"board": board, "damage": first.what, "notice": notice.code, "since": since.isoformat()},
     )
-    journal.write(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=True)
+    journal.write_audit_entry(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=True)
 
 
 def _ref(notice: Notice) -> Subject:

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.boards.rules import WHAT
 from micro_projects.extensions import Base
 
@@ -53,7 +53,7 @@ class SheetDown(Base):
 
 
 never_deleted("sheet_down")
-guard(
+add_check_trigger(
     "sheet_down_fixed",
     "sheet_down",
     when="UPDATE",

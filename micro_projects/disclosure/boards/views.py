@@ -17,12 +17,12 @@ from micro_projects.disclosure.forms import TellDown
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import showing
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import mark, require_unchanged
+from micro_projects.web.optimistic_lock import hash_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -42,7 +42,7 @@ def tell_down(code: str) -> Any:
     form = _offered(TellDown(), down_queries.hung(one.id))
     return handle_form(
         form,
-        lambda at: down_actions.tell(me(), one, _nth(one, int(form.sheet.data)), form.what.data, at),
+        lambda at: down_actions.tell(get_actor(), one, _nth(one, int(form.sheet.data)), form.what.data, at),
         lambda refused: _page(one, form, refused),
         url_for("notices.notice", code=code),
         within=publish,
@@ -58,14 +58,14 @@ def look_down(code: str, nth: int, word: str) -> Any:
         hung = _nth(one, nth)
         if word == "hangs" and hung.hints:
             require_unchanged(_hints(hung.report.id))
-        down_actions.look(me(), one, hung, word == "down", at)
+        down_actions.look(get_actor(), one, hung, word == "down", at)
     return redirect(url_for("notices.notice", code=code), 303)
 
 
 @bp.app_template_global()
 def hints_shown(report_id: int) -> str:
     """For the button that says a sheet hangs: it answers these hints, and none that comes later."""
-    return mark(_hints(report_id))
+    return hash_version(_hints(report_id))
 
 
 def _hints(report_id: int) -> str:
@@ -75,7 +75,7 @@ def _hints(report_id: int) -> str:
 def _nth(one: Notice, nth: int) -> Hung:
     """The how-many-eth sheet that was hung, from 1."""
     every = down_queries.hung(one.id)
-    return found(every[nth - 1] if 0 < nth <= len(every) else None, down_rules.NOT_HANGING)
+    return require_found(every[nth - 1] if 0 < nth <= len(every) else None, down_rules.NOT_HANGING)
 
 
 def _offered(form: TellDown, every: Any) -> TellDown:
@@ -94,6 +94,6 @@ def _page(one: Notice, form: TellDown, refused: Refused | None = None) -> str:
         notice=one,
         form=form,
         title=showing.title(one),
-        works=may(me(), "notice.look_down", one.place_id, one.path),
-        extra=lines(refused),
+        works=may(get_actor(), "notice.look_down", one.place_id, one.path),
+        extra=format_refusal_lines(refused),
     )

@@ -24,12 +24,12 @@ class OwnPart(str):
         return made
 
 
-def person(name: str) -> str:
+def mark_person_name(name: str) -> str:
     """A natural person's name, which may have to be withheld one day."""
     return OwnPart(name, "person") if name else ""
 
 
-def said(words: str) -> str:
+def mark_user_text(words: str) -> str:
     """What somebody wrote in their own words."""
     return OwnPart(words, "said") if words else ""
 

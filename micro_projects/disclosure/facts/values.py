@@ -34,7 +34,7 @@ SUBJECTS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class FormattedFact:
     """One value: its text and how it is set: ``text``, ``prose``, ``hash``, ``code``, ``number``, ``money``."""
 
     text: str
@@ -68,16 +68,20 @@ def label(key: str, at: Where = NOWHERE) -> str:
     return _(LABELS[key]) if key in LABELS else key.replace("_", " ")
 
 
-def shown(key: str, value: Any, at: Where = NOWHERE) -> Shown:
+def format_fact(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact:
     """One plain value."""
     if isinstance(value, bool):
-        return Shown(_("是") if value else _("否"))
+        return FormattedFact(_("是") if value else _("否"))
     if isinstance(value, int):
         if (at.named, key) in CHANGES:
-            return Shown(change(Money(value)), "money")
-        return Shown(str(Money(value)), "money") if key in MONEY else Shown(_number(key, value), "number")
+            return FormattedFact(change(Money(value)), "money")
+        return (
+            FormattedFact(str(Money(value)), "money")
+            if key in MONEY
+            else FormattedFact(_number(key, value), "number")
+        )
     if value is None:
-        return Shown("—")
+        return FormattedFact("—")
     return _written(key, value if isinstance(value, str) else str(value), at)
 
 
@@ -87,22 +91,22 @@ def _number(key: str, value: int) -> str:
     return f"{value / 10:.1f}" if key in TENTHS else str(value)
 
 
-def _written(key: str, value: str, at: Where) -> Shown:
+def _written(key: str, value: str, at: Where) -> FormattedFact:
     if isinstance(value, Withheld):
-        return Shown(_("（已依法遮盖）"))
+        return FormattedFact(_("（已依法遮盖）"))
     if word := disclosure_codes.word(key, value, at.kind):
-        return Shown(_(word))
+        return FormattedFact(_(word))
     if key == "subject" and ":" in value:
         kind, _colon, code = value.partition(":")
-        return Shown(f"{_(SUBJECTS.get(kind, kind))} {code}")
+        return FormattedFact(f"{_(SUBJECTS.get(kind, kind))} {code}")
     if key in LONG:
-        return Shown(value, "prose")
+        return FormattedFact(value, "prose")
     if HASH.fullmatch(value):
-        return Shown(value, "hash")
+        return FormattedFact(value, "hash")
     if CODE.fullmatch(value):
-        return Shown(value, "code")
+        return FormattedFact(value, "code")
     if INSTANT.fullmatch(value):
-        return Shown((last_minute if key in ENDS else moment)(datetime.fromisoformat(value)))
+        return FormattedFact((last_minute if key in ENDS else moment)(datetime.fromisoformat(value)))
     if DATE.fullmatch(value):
-        return Shown(day(datetime.fromisoformat(value).date()))
-    return Shown(value)
+        return FormattedFact(day(datetime.fromisoformat(value).date()))
+    return FormattedFact(value)

@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure.facts.own_parts import Withheld
 from micro_projects.disclosure.facts.places import COLUMNS
-from micro_projects.disclosure.facts.values import DATE, NOWHERE, Shown, Where, label, shown
+from micro_projects.disclosure.facts.values import DATE, NOWHERE, FormattedFact, Where, format_fact, label
 from micro_projects.disclosure.facts.words import BOOLEANS, MAPS, MONEY
 from micro_projects.kernel.disclosure import disclosure_codes
 from micro_projects.kernel.hooks import calls
@@ -23,7 +23,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import day
 
-__all__ = ["PERIOD", "Block", "Shown", "Table", "block", "overview", "shown", "with_titles"]
+__all__ = ["PERIOD", "Block", "FormattedFact", "Table", "block", "format_fact", "overview", "with_titles"]
 
 PERIOD = frozenset({"notice", "period"})
 """Facts of a notice's period, which its page shows by themselves."""
@@ -38,7 +38,7 @@ class Table:
     title: str
     columns: Sequence[tuple[str, str]]
     """(label, kind)."""
-    rows: Sequence[Sequence[Shown | None]]
+    rows: Sequence[Sequence[FormattedFact | None]]
 
     @property
     def hashed(self) -> list[int]:
@@ -51,8 +51,8 @@ class Block:
     """Some facts under a title, and what belongs below them."""
 
     title: str = ""
-    lines: Sequence[tuple[str, Shown]] = ()
-    prose: Sequence[tuple[str, Shown]] = ()
+    lines: Sequence[tuple[str, FormattedFact]] = ()
+    prose: Sequence[tuple[str, FormattedFact]] = ()
     tables: Sequence[Table] = ()
     inner: Sequence[Block] = field(default=())
     versions: str = ""
@@ -73,8 +73,8 @@ def block(
     short: bool = False,
 ) -> Block:
     """All of `facts` as people ask for them, plain ones first; `at` is where they stand. `short`: see `LONG`."""
-    lines: list[tuple[str, Shown]] = []
-    prose: list[tuple[str, Shown]] = []
+    lines: list[tuple[str, FormattedFact]] = []
+    prose: list[tuple[str, FormattedFact]] = []
     tables: list[Table] = []
     inner: list[Block] = []
     days = _days(facts)
@@ -93,9 +93,9 @@ def block(
         elif isinstance(value, list) and all(isinstance(row, dict) for row in value):
             _listed(key, value, at, tables, inner, short)
         elif isinstance(value, list):
-            lines.append((label(key, at), Shown((_begun if short else _flat)(key, value, at))))
+            lines.append((label(key, at), FormattedFact((_begun if short else _flat)(key, value, at))))
         else:
-            one = shown(key, value, at)
+            one = format_fact(key, value, at)
             (prose if one.kind == "prose" else lines).append((label(key, at), one))
     return Block(title, lines, prose, tables, inner, _versions_of(facts))
 
@@ -112,7 +112,7 @@ def _days(facts: Mapping[str, Any]) -> Table | None:
         return None
     rows = [
         [
-            Shown(_own_key("days", on, NOWHERE)),
+            FormattedFact(_own_key("days", on, NOWHERE)),
             _of_map("days", works, NOWHERE),
             _cell("name", names.get(on), NOWHERE),
         ]
@@ -170,7 +170,7 @@ def _flat(key: str, value: Any, at: Where) -> str:
         return str(_("、").join(_flat(key, v, at) for v in value))
     if isinstance(value, dict):
         return str(_("、").join(f"{label(k)} {_flat(k, v, at)}" for k, v in value.items()))
-    return shown(key, value, at).text
+    return format_fact(key, value, at).text
 
 
 def _begun(key: str, values: list[Any], at: Where) -> str:
@@ -187,7 +187,7 @@ def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:
         lines = [(_own_key(key, k, at), _of_map(key, v, at)) for k, v in sorted(value.items())]
         return Block(label(key), lines)
     if key in disclosure_codes:  # by random codes: what each stands for
-        return Block(label(key), [(k, shown(key, v, at)) for k, v in sorted(value.items())])
+        return Block(label(key), [(k, format_fact(key, v, at)) for k, v in sorted(value.items())])
     return block(value, label(key), at=at.under(key))
 
 
@@ -198,10 +198,10 @@ def _own_key(key: str, own: str, at: Where) -> str:
     return str(_(disclosure_codes.word(MAPS[key], own, at.kind) or own))
 
 
-def _of_map(key: str, value: Any, at: Where) -> Shown:
+def _of_map(key: str, value: Any, at: Where) -> FormattedFact:
     if isinstance(value, bool) and key in BOOLEANS:
-        return Shown(_(BOOLEANS[key][0 if value else 1]))
-    return shown("fen" if key in MONEY else key, value, at)
+        return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
+    return format_fact("fen" if key in MONEY else key, value, at)
 
 
 def _listed(
@@ -239,8 +239,8 @@ def _counts(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
     return bool(values) and all(type(value) is int for value in values)
 
 
-def _cell(key: str, value: Any, at: Where = NOWHERE) -> Shown | None:
-    return None if _nothing(value) else shown(key, value, at)
+def _cell(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact | None:
+    return None if _nothing(value) else format_fact(key, value, at)
 
 
 def overview(facts: Mapping[str, Any]) -> Table | None:
@@ -265,24 +265,24 @@ _COLUMNS = (
 )
 
 
-def _glance(row: Mapping[str, Any]) -> list[Shown | None]:
+def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     amount = row.get("price") or row.get("estimate") or text.get("estimate")
-    why = _("：").join(shown(k, row[k]).text for k in ("ground", "reason") if row.get(k))
+    why = _("：").join(format_fact(k, row[k]).text for k in ("ground", "reason") if row.get(k))
     return [
-        Shown(str(row.get("title") or text.get("title") or row.get("proposal") or "—")),
+        FormattedFact(str(row.get("title") or text.get("title") or row.get("proposal") or "—")),
         _cell("proposal", row.get("proposal")),
         _cell("outcome", row.get("outcome")),
-        Shown(why) if why else None,
-        Shown(str(Money(amount)), "money") if type(amount) is int else None,
+        FormattedFact(why) if why else None,
+        FormattedFact(str(Money(amount)), "money") if type(amount) is int else None,
         _votes(row.get("vote")),
     ]
 
 
-def _votes(vote: Any) -> Shown | None:
+def _votes(vote: Any) -> FormattedFact | None:
     if not isinstance(vote, dict) or not all(isinstance(vote.get(k), int) for k in ("yes", "no", "abstain")):
         return None
-    return Shown(
+    return FormattedFact(
         _("赞成%(yes)d、反对%(no)d、弃权%(abstain)d", **{k: vote[k] for k in ("yes", "no", "abstain")})
     )
 

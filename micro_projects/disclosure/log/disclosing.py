@@ -160,7 +160,7 @@ def _write(row: LogEntry, salted: Salted) -> None:
         return
     append(current_log(), row)
     parts = [(row.log_id, row.index, name, *part) for name, part in salted.items()]
-    bulk.put(ContentPart, "log_id index name media salt body", parts)
+    bulk.insert_rows(ContentPart, "log_id index name media salt body", parts)
 
 
 def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
@@ -237,7 +237,7 @@ def append(log: Log, entry: LogEntry) -> None:
     db.session.add(entry)
     db.session.flush()
     nodes = merkle.appended(entry.index, entry.leaf, reader(log.id))
-    bulk.put(LogNode, "log_id level index hash", [(log.id, *node) for node in nodes])
+    bulk.insert_rows(LogNode, "log_id level index hash", [(log.id, *node) for node in nodes])
 
 
 @built_once

@@ -24,7 +24,7 @@ from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.lot import Draw
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
 AT_ONCE = 1000
@@ -94,7 +94,7 @@ def _rank(lot: Lot, drawn: Ordered, start: int, end: int) -> None:
     ranks = list(enumerate(drawn.draw.order[start:end], start + 1))
     if drawn.unwritten:
         rows = sorted((lot.id, code, drawn.members[at - 1], at) for at, code in ranks)
-        bulk.put(LotPlace, "lot_id code member_id rank", rows)
+        bulk.insert_rows(LotPlace, "lot_id code member_id rank", rows)
     else:
         db.session.connection().execute(
             _RANK, [{"lot": lot.id, "place": code, "at": at} for at, code in ranks]
@@ -108,7 +108,7 @@ def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
     subject = db.session.get_one(SubjectRow, lot.subject_id)
     disclosing.disclose(
         "lot.drawn",
-        say(DRAWN, subject=subject.code, number=drawn.number, size=len(drawn.order)),
+        build_message(DRAWN, subject=subject.code, number=drawn.number, size=len(drawn.order)),
         place_id=lot.place_id,
         path=lot.path,
         at=now,

@@ -19,7 +19,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PURPOSES = {
     "panel": N_("抽取异议办理小组"),
@@ -60,7 +60,9 @@ def prepare(
     ref = Subject(subject.kind, subject.id)
     disclosing.disclose(
         "lot.prepared",
-        say(PREPARED, subject=subject.code, size=len(codes), source=number_source, due=number_due_at),
+        build_message(
+            PREPARED, subject=subject.code, size=len(codes), source=number_source, due=number_due_at
+        ),
         place_id=subject.place_id,
         path=subject.path,
         at=now,
@@ -93,8 +95,8 @@ def prepare(
     if len(codes) > drawing.AT_ONCE:
         db.session.add(LotPopulation(lot_id=lot.id, places=codes.packed))
     else:
-        bulk.put(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in codes.items()])
-    journal.write(by, "lot.prepare", ref, now, lot=lot.code, purpose=purpose, size=len(codes))
+        bulk.insert_rows(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in codes.items()])
+    journal.write_audit_entry(by, "lot.prepare", ref, now, lot=lot.code, purpose=purpose, size=len(codes))
     return lot
 
 
@@ -110,7 +112,7 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     alike = [lot, *queries.lots_of_number(lot)] if lot.purpose in TOGETHER else [lot]
     for one in alike:
         ref = Subject(one.subject_kind, one.subject_id)
-        journal.write(by, "lot.enter_number", ref, now, lot=one.code, number=number)
+        journal.write_audit_entry(by, "lot.enter_number", ref, now, lot=one.code, number=number)
     if lot.first_entered_by is None or (lot.first_number != number and _may_replace(by, lot, now)):
         for one in alike:
             one.first_entered_by, one.first_number = by.id, number

@@ -14,8 +14,8 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.indexes import by_thousands, index_of_given
-from micro_projects.db.triggers import add_trigger, append_only, guard, never_deleted
+from micro_projects.db.indexes import index_of_given, limit_column_statistics
+from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
 from micro_projects.disclosure.boards import models as down_models
 from micro_projects.disclosure.objections import models as objection_models
 from micro_projects.disclosure.periods import models as extension_models
@@ -259,14 +259,16 @@ def not_let_go(kind: str, *, since: str = "") -> str:
     )
 
 
-by_thousands(LotPlace.lot_id)
+limit_column_statistics(LotPlace.lot_id)
 
 append_only("log_node")
 for table in ("log", "log_entry", "content_part", "notice", "notice_subject", "lot", "lot_place"):
     never_deleted(table)
 append_only("posting_report")
 # Invariant 10: the head only grows by one, and a leaf stands exactly at it.
-guard("log_grows", "log", when="UPDATE", sqlite_if="NEW.size <> OLD.size + 1 OR NEW.origin <> OLD.origin")
+add_check_trigger(
+    "log_grows", "log", when="UPDATE", sqlite_if="NEW.size <> OLD.size + 1 OR NEW.origin <> OLD.origin"
+)
 add_trigger(
     "log_entry_at_head",
     "log_entry",
@@ -278,7 +280,7 @@ add_trigger(
     "BEFORE INSERT ON log_entry FOR EACH ROW",
 )
 # A period is never shortened, and what was disclosed with it never changes.
-guard(
+add_check_trigger(
     "notice_fixed",
     "notice",
     when="UPDATE",
@@ -287,7 +289,7 @@ guard(
         "OR NEW.log_index <> OLD.log_index OR NEW.code <> OLD.code OR NEW.posted_at <> OLD.posted_at"
     ),
 )
-guard(
+add_check_trigger(
     "notice_subject_once",
     "notice_subject",
     when="UPDATE",
@@ -295,7 +297,7 @@ guard(
 )
 # Invariant 12: a part's bytes are never changed; they may only be withheld together with their salt, or come back
 # from the seal they were put under, as they were.
-guard(
+add_check_trigger(
     "content_part_fixed",
     "content_part",
     when="UPDATE",
@@ -309,7 +311,7 @@ guard(
     ),
 )
 # Of an entry only what fills its sentence may go (and come back), while its text is withheld.
-guard(
+add_check_trigger(
     "log_entry_no_update",
     "log_entry",
     when="UPDATE",
@@ -325,20 +327,22 @@ guard(
         'AND part."index" = NEW."index" AND part.name = \'text\' AND part.body IS NULL)'
     ),
 )
-guard(
+add_check_trigger(
     "lot_drawn_once",
     "lot",
     when="UPDATE",
     sqlite_if="OLD.drawn_at IS NOT NULL OR NEW.population_hash <> OLD.population_hash",
 )
-guard("lot_population_fixed", "lot_population", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard(
+add_check_trigger(
+    "lot_population_fixed", "lot_population", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE"
+)
+add_check_trigger(
     "lot_population_stays",
     "lot_population",
     when="DELETE",
     sqlite_if="(SELECT drawn_at FROM lot WHERE id = OLD.lot_id) IS NULL",
 )
-guard(
+add_check_trigger(
     "lot_place_fixed",
     "lot_place",
     when="UPDATE",

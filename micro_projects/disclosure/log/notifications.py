@@ -8,7 +8,7 @@ from typing import Any
 
 from micro_projects.community.journal import interested as parts
 from micro_projects.community.letters import passing_on
-from micro_projects.community.letters.actions import send, together
+from micro_projects.community.letters.actions import batch_notifications, send_notification
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.kinds import KINDS
@@ -18,7 +18,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 POSTED = N_("“%(subject)s”有新的公示：%(what)s。请您核对；有不同意见，公示期内可以提出异议。")
 RECEIVED = N_("您的异议%(code)s已登记，最迟%(due)s受理；办结之前相关事项不会进入下一步。")
@@ -57,7 +57,7 @@ ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部�
 
 def about(people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any) -> None:
     """One message about an objection."""
-    send(people, say(msgid, code=code, **facts), f"/objections/{code}", now)
+    send_notification(people, build_message(msgid, code=code, **facts), f"/objections/{code}", now)
 
 
 def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None:
@@ -65,7 +65,7 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
     entered = [one for one in decided if one.state == "rejected" and one.channel != "web"]
     if unreached := set(passing_on.without_address([one.person_id for one in entered])):
         told = [
-            (say(TELL_OF_APPEAL, code=one.code, due=one.due_at), f"/objections/{one.code}")
+            (build_message(TELL_OF_APPEAL, code=one.code, due=one.due_at), f"/objections/{one.code}")
             for one in entered
             if one.person_id in unreached
         ]
@@ -74,10 +74,10 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
     """A notice speaks of what these people made or have an interest in, by its title."""
-    what, url = say(KINDS[notice.kind].name), _of(notice)
-    with together():
+    what, url = build_message(KINDS[notice.kind].name), _of(notice)
+    with batch_notifications():
         for title, persons in people.items():
-            send(persons, say(POSTED, what=what, subject=title), url, now)
+            send_notification(persons, build_message(POSTED, what=what, subject=title), url, now)
 
 
 def interested(notice: Notice) -> set[int]:
@@ -97,25 +97,39 @@ def of_end(people: set[int], objectors: set[int], msgid: str, notice: Notice, no
     """When a period ends; privately to whoever hears of it only for having objected without their name."""
     facts = {"notice": notice.code, "ends": notice.ends_at}
     shielded = (objectors & objections.objectors(notice.id, shielded=True)) - people if objectors else set()
-    send((people | objectors) - shielded, say(msgid, **facts), _of(notice), now)
-    send(shielded, say(msgid, **facts, due=notice.ends_at, private=True), _of(notice), now)
+    send_notification((people | objectors) - shielded, build_message(msgid, **facts), _of(notice), now)
+    send_notification(
+        shielded, build_message(msgid, **facts, due=notice.ends_at, private=True), _of(notice), now
+    )
 
 
 def released(notice: Notice, subject: Subject, title: str, now: datetime) -> None:
     """Its gate opened."""
     if calls.knows("interested", subject.kind):
         people = set(calls("interested", subject.kind, subject.id))
-        send(people, say(RELEASED, what=say(KINDS[notice.kind].name), subject=title), _of(notice), now)
+        send_notification(
+            people,
+            build_message(RELEASED, what=build_message(KINDS[notice.kind].name), subject=title),
+            _of(notice),
+            now,
+        )
 
 
 def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
     """An objection holds what these people have a part in; by whom it was made is not said."""
-    send(people, say(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now)
+    send_notification(
+        people, build_message(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now
+    )
 
 
 def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: datetime) -> None:
     """An objection to what these people have a part in was answered."""
-    send(people, say(ANSWERED[outcome], code=objection, subject=about), f"/objections/{objection}", now)
+    send_notification(
+        people,
+        build_message(ANSWERED[outcome], code=objection, subject=about),
+        f"/objections/{objection}",
+        now,
+    )
 
 
 def _of(notice: Notice) -> str:

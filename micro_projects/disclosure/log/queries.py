@@ -12,7 +12,7 @@ from sqlalchemy.sql.elements import ColumnElement
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
     SUPPLEMENT_BEGINS,
@@ -27,13 +27,13 @@ from micro_projects.disclosure.log.models import (
 from micro_projects.disclosure.log.rules import NO_NOTICE_FOUND, ONLY_OVER
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
 
 
 def notice(code: str) -> Notice:
     """The notice of that code; refused (404) when there is none."""
-    return found(db.session.scalar(*_select_notice(code)), NO_NOTICE_FOUND)
+    return require_found(db.session.scalar(*_select_notice(code)), NO_NOTICE_FOUND)
 
 
 @built_once
@@ -157,8 +157,8 @@ def _replaced() -> ColumnElement[bool]:
 
     A project's suspensions (E7) stand side by side: only its own correction replaces one.
     """
-    later, of = another(Notice, "replacing"), another(NoticeSubject, "replacing")
-    entry = another(LogEntry, "replacing")
+    later, of = get_alias(Notice, "replacing"), get_alias(NoticeSubject, "replacing")
+    entry = get_alias(LogEntry, "replacing")
     corrects = exists().where(
         entry.log_id == later.log_id, entry.index == later.log_index, entry.supersedes == Notice.log_index
     )

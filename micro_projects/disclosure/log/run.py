@@ -55,7 +55,7 @@ class Run:
             return
         db.session.flush()
         database = db.session.connection()
-        times = {at: bulk.stored(at) for at in {one["issued_at"] for one in self._entries}}
+        times = {at: bulk.encode_instant(at) for at in {one["issued_at"] for one in self._entries}}
         rows = [
             tuple(times[one[name]] if name == "issued_at" else one[name] for name in _COLUMNS)
             for one in self._entries
@@ -67,7 +67,7 @@ class Run:
         else:
             database.exec_driver_sql(_POSTGRESQL, [(self.log_id, *row) for row in rows])
         nodes = [(self.log_id, level, index, digest) for (level, index), digest in self._nodes.items()]
-        bulk.put(LogNode, "log_id level index hash", nodes)
-        bulk.put(ContentPart, "log_id index name media salt body", self._parts)
+        bulk.insert_rows(LogNode, "log_id level index hash", nodes)
+        bulk.insert_rows(ContentPart, "log_id index name media salt body", self._parts)
         self._entries, self._nodes, self._parts = [], {}, []
         attributes.set_committed_value(db.session.get_one(Log, self.log_id), "size", self.size)

@@ -17,13 +17,13 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log.disclosing import disclose, disclose_about, has_log
 from micro_projects.disclosure.log.queries import open_objections
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CALENDAR = N_("启用第%(version)s版工作日历，包括%(years)s年；公示期和办理期限都按它推算。")
 ROLL = N_("%(place)s的居民名册现有%(size)d人；只公开人数，本人可以登录核对自己在不在册。")
@@ -63,7 +63,7 @@ def calendar_made(top: Place, now: datetime) -> None:
     version, zone = places.newest_edition()
     disclose(
         "calendar.version",
-        say(CALENDAR, version=version, years="、".join(str(y.year) for y in years)),
+        build_message(CALENDAR, version=version, years="、".join(str(y.year) for y in years)),
         place_id=top.id,
         path=top.path,
         at=now,
@@ -86,7 +86,7 @@ def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
     size = people.roll_size(place.id)
     disclose(
         "roll.size",
-        say(ROLL, place=place.name, size=size),
+        build_message(ROLL, place=place.name, size=size),
         place_id=place.id,
         path=place.path,
         at=now,
@@ -114,7 +114,7 @@ def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
         for name_, on in (("since", holding.from_on), ("until", holding.until_on))
         if on and f"%({name_})" in msgid
     }
-    words = say(msgid, place=place.name, name=name, role=ROLES[holding.role], **when)
+    words = build_message(msgid, place=place.name, name=name, role=ROLES[holding.role], **when)
     facts = _facts(office_queries.Office(name, holding.role, place.code, holding.from_on, holding.until_on))
     disclose(kind, words, place_id=place.id, path=place.path, at=now, facts=facts)
 
@@ -122,7 +122,7 @@ def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
 def _facts(office: office_queries.Office) -> dict[str, Any]:
     return {
         "from_on": office.from_on.isoformat(),
-        "name": person(office.name),
+        "name": mark_person_name(office.name),
         "place": office.place,
         "role": office.role,
         "until_on": office.until_on.isoformat() if office.until_on else None,
@@ -137,7 +137,7 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
     until = now + THEIRS_AFTER
     disclose(
         "people.password_reset",
-        say(PASSWORD, place=place.name, name=offices[0].name, until=until),
+        build_message(PASSWORD, place=place.name, name=offices[0].name, until=until),
         place_id=place.id,
         path=place.path,
         at=now,
@@ -148,14 +148,14 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Beside the rule pack (C1): who holds which role in the community and above it, in full."""
     place = db.session.get_one(Place, cycle.place_id)
-    _holders(place, people.above(place.path), now)
+    _holders(place, people.list_ancestor_paths(place.path), now)
 
 
 def _holders(place: Place, paths: list[str], now: datetime) -> None:
     offices = [one for one in office_queries.offices(paths, now) if one.role not in UNNAMED]
     disclose(
         "people.holders",
-        say(HOLDERS, place=place.name, count=len(offices)),
+        build_message(HOLDERS, place=place.name, count=len(offices)),
         place_id=place.id,
         path=place.path,
         at=now,
@@ -181,7 +181,7 @@ def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
     disclose_about(
         cycle,
         "cycle.postponed",
-        say(
+        build_message(
             POSTPONED_HELD if open_objections(cycle.id, "C1") else POSTPONED,
             year=cycle.year,
             days=days,
@@ -197,7 +197,7 @@ def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
     disclose_about(
         cycle,
         "cycle.ended",
-        say(CYCLE_ENDED_CARRYING if cycle.pack.carry_over else CYCLE_ENDED, year=cycle.year),
+        build_message(CYCLE_ENDED_CARRYING if cycle.pack.carry_over else CYCLE_ENDED, year=cycle.year),
         at=now,
         facts={"cycle": cycle.code, "year": cycle.year},
     )

@@ -30,7 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence
@@ -78,12 +78,12 @@ def post_notice(
     notice = _notice(owner, kind, number, code, entry, calendar.version, period)
     db.session.add(notice)
     db.session.flush()
-    bulk.put(
+    bulk.insert_rows(
         NoticeSubject, "notice_id subject_id gated", [(notice.id, one.id, bool(period)) for one in subjects]
     )
     if supersedes and entry.supersedes is None:  # of an earlier log: nothing else says that it is replaced
         shut_gates([supersedes], [one.id for one in subjects])
-    journal.write(by, "notice.post", ref, now, notice=code, index=entry.index)
+    journal.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
     notifications.posted(notice, _people(subjects), now)
     calls.emit("notice_posted", "notice", notice, subjects, now)
     return notice
@@ -168,7 +168,7 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
 def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
     """After the last day a worker confirms the letter box holds no further objection."""
     permit(by, "notice.confirm_letter_box", notice.place_id, notice.path)
-    ends = found(notice.ends_at, NO_PERIOD)
+    ends = require_found(notice.ends_at, NO_PERIOD)
     require(now >= ends, rules.NOT_OVER_YET, ends=ends)
     require(notice.letter_box_at is None, rules.ALREADY_CONFIRMED)
     require(not extension_queries.gains_days(notice, now), extension_rules.DAYS_OWED)
@@ -195,7 +195,7 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
         )
         .values(released_at=now)
     )
-    journal.write(by, "notice.release", subject, now, notice=notice.code)
+    journal.write_audit_entry(by, "notice.release", subject, now, notice=notice.code)
     goes_on = not calls.knows("waits_for", subject.kind) or calls(
         "waits_for", subject.kind, subject.id, notice
     )
@@ -280,7 +280,7 @@ def _disclose(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any
 
 def _note(by: Actor, notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
     _disclose(notice, kind, msgid, now, **facts)
-    journal.write(by, kind, _owner(notice), now, notice=notice.code)
+    journal.write_audit_entry(by, kind, _owner(notice), now, notice=notice.code)
 
 
 def _owner(notice: Notice) -> Subject:

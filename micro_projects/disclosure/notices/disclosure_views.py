@@ -18,7 +18,7 @@ from micro_projects.disclosure.redactions import views as redaction_views
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me_or_none, now
+from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.downloads import save_as
 
 __all__ = ["redaction_views"]  # what may be withheld of it
@@ -54,7 +54,7 @@ def disclosure(log: str, index: int) -> Any:
         changes=correcting.changes(page_queries.parts(before), parts, leaf.entry.kind) if before else [],
         withheld=redaction_queries.of_entry(leaf.entry.log_id, leaf.entry.index),
         may_withhold=redaction_rules.may_be_withheld(leaf.entry.kind)
-        and may(me_or_none(), "redaction.request", leaf.entry.place_id, leaf.entry.path),
+        and may(get_actor_or_none(), "redaction.request", leaf.entry.place_id, leaf.entry.path),
         rules=redaction_rules,
         part_name=part_name,
         at=now(),

@@ -17,8 +17,8 @@ from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 PURPOSES = lots.PURPOSES
@@ -41,7 +41,7 @@ def enter_number(code: str) -> Any:
     one = page_queries.lot_page(code).lot
     return handle_form(
         form,
-        lambda at: lots.enter_number(me(), one, form.number.data, at),
+        lambda at: lots.enter_number(get_actor(), one, form.number.data, at),
         lambda refused: _page(code, form, refused),
         url_for("notices.lot", code=code),
     )
@@ -60,7 +60,7 @@ def _shown(codes: Sequence[tuple[str, int | None]], asked: str) -> paging.Page[t
 
 def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
     page, at = page_queries.lot_page(code), now()
-    one, codes, by = page.lot, page_queries.lot_codes(page.lot.id), me_or_none()
+    one, codes, by = page.lot, page_queries.lot_codes(page.lot.id), get_actor_or_none()
     drawn = [c for c, rank in codes if rank is not None]
     disclosed = page_queries.lot_entries(one)
     asked, again = _asked(), None
@@ -86,5 +86,5 @@ def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
         entered=by is not None and one.first_entered_by == by.person_id,
         early=at < one.number_due_at,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )

@@ -16,7 +16,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards.models import SheetDown
 from micro_projects.disclosure.facts import own_parts
@@ -37,7 +37,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.sheets.models import NoticeSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
 
@@ -68,7 +68,7 @@ class Posted(NamedTuple):
 
 def posted(code: str) -> Posted:
     """The notice of that code; refused (404) when there is none."""
-    row = found(db.session.execute(*_posted(code)).first(), NO_NOTICE_FOUND)
+    row = require_found(db.session.execute(*_posted(code)).first(), NO_NOTICE_FOUND)
     return Posted(*row)
 
 
@@ -225,7 +225,7 @@ def logs() -> Sequence[Log]:
 def log(code: str) -> Log:
     """The log of that code; refused (404) when there is none."""
     row: Log | None = db.session.scalars(*_log(code)).first()
-    return found(row, NO_LOG)
+    return require_found(row, NO_LOG)
 
 
 @built_once
@@ -263,7 +263,7 @@ class Leaf(NamedTuple):
 
 def leaf(log_code: str, index: int) -> Leaf:
     """One entry of a log; refused (404) when there is none."""
-    row = found(db.session.execute(*_leaf(log_code, index)).first(), NO_ENTRY)
+    row = require_found(db.session.execute(*_leaf(log_code, index)).first(), NO_ENTRY)
     return Leaf(row[0], row[1], row[2], row[3])
 
 
@@ -328,13 +328,13 @@ class LotPage(NamedTuple):
 
 def lot_page(code: str) -> LotPage:
     """The lot of that code; refused (404) when there is none."""
-    row = found(db.session.execute(*_select_lot_page(code)).first(), NO_LOT)
+    row = require_found(db.session.execute(*_select_lot_page(code)).first(), NO_LOT)
     return LotPage(*row)
 
 
 @built_once
 def _select_lot_page(code: str) -> Select[Lot, Place, str, str, str]:
-    first, second = another(Person, "first"), another(Person, "second")
+    first, second = get_alias(Person, "first"), get_alias(Person, "second")
     return (
         select(Lot, Place, first.public_name, second.public_name, Objection.code)
         .join(Place, Place.id == Lot.place_id)

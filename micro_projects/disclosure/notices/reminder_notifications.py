@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, time, timedelta
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log.models import Notice
@@ -14,7 +14,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ENDING = N_("公示%(notice)s到%(ends)s截止；有不同意见，请在此之前提出异议。")
 SHEET = N_("公示%(notice)s还没有登记张贴，请今天贴上公告栏并登记；过了今天，公示期要顺延。")
@@ -35,14 +35,16 @@ def ending(notice: Notice, now: datetime) -> None:
 def sheet(notice: Notice, now: datetime) -> None:
     """The sheet hangs nowhere."""
     midnight = datetime.combine(now.astimezone(ZONE).date() + timedelta(days=1), time(), ZONE)
-    told = say(SHEET, notice=notice.code, until=midnight)  # what "today" means, for whoever sends it on
-    send(_workers(notice, now), told, f"/notices/{notice.code}/report", now)
+    told = build_message(
+        SHEET, notice=notice.code, until=midnight
+    )  # what "today" means, for whoever sends it on
+    send_notification(_workers(notice, now), told, f"/notices/{notice.code}/report", now)
 
 
 def box(notice: Notice, now: datetime) -> None:
     """The letter box is to be looked into."""
-    told = say(BOX, notice=notice.code, until=notice.gate_confirmed_at)
-    send(_workers(notice, now), told, f"/notices/{notice.code}", now)
+    told = build_message(BOX, notice=notice.code, until=notice.gate_confirmed_at)
+    send_notification(_workers(notice, now), told, f"/notices/{notice.code}", now)
 
 
 def handle(people: Iterable[int], one: Objection, now: datetime) -> None:
@@ -61,7 +63,9 @@ def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
 
 
 def _about(people: Iterable[int], msgid: str, one: Objection, now: datetime, **more: bool) -> None:
-    send(people, say(msgid, code=one.code, due=one.due_at, **more), f"/objections/{one.code}", now)
+    send_notification(
+        people, build_message(msgid, code=one.code, due=one.due_at, **more), f"/objections/{one.code}", now
+    )
 
 
 def _workers(notice: Notice, now: datetime) -> set[int]:

@@ -25,14 +25,14 @@ from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.log.queries import InNotice
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 
 def sentence(entry: LogEntry) -> str:
     """The plain sentence of an entry in the reader's language."""
     if not entry.sentence_facts:
         return str(_("（这句话已依法遮盖）"))
-    return fill(_(entry.sentence), json.loads(entry.sentence_facts), language())
+    return format_message(_(entry.sentence), json.loads(entry.sentence_facts), language())
 
 
 def title(notice: Notice) -> str:

@@ -119,7 +119,7 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
     """The objector takes it back before it is decided; it holds nothing any more."""
     notice = queries.notice_of(objection)
     behalf = _by_objector(by, "objection.withdraw", objection, notice)
-    journal.move(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
+    journal.apply_transition(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
     panel = queries.panel(objection) if objection.panel_lot_id else []
@@ -131,7 +131,7 @@ def accept(by: Actor, objection: Objection, now: datetime) -> None:
     """The objector lets a rejection stand before the appeal's time has run."""
     notice = queries.notice_of(objection)
     behalf = _by_objector(by, "objection.accept", objection, notice)
-    journal.move(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
+    journal.apply_transition(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.settled", ACCEPTED, now)
 
@@ -145,7 +145,7 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
         since, days = objection.state_since, handling.pack_of(notice).appeal_days
         making_up.require_none_owed(since, places.due_after(since, days), now)
     require(in_time, rules.APPEAL_LATE)
-    journal.move(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)
+    journal.apply_transition(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)
     objection.level += 1
     objection.outcome = objection.answer = objection.decided_at = None
     db.session.add(ObjectionAppeal(objection_id=objection.id, level=objection.level, text=text, at=now))
@@ -224,7 +224,9 @@ def _receive(
     handling.disclose_step(objection, notice, "objection.received", msgid, now, due=objection.due_at)
     behalf = person_id if by.id != person_id else None
     ref = Subject("objection", objection.id)
-    journal.write(by, "objection.receive", ref, now, on_behalf_of=behalf, objection=objection.code)
+    journal.write_audit_entry(
+        by, "objection.receive", ref, now, on_behalf_of=behalf, objection=objection.code
+    )
     notifications.about(
         [person_id], notifications.RECEIVED, objection.code, now, due=objection.due_at, private=said.shielded
     )

@@ -21,7 +21,7 @@ from sqlalchemy import (
 )
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import gate_to_come
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
@@ -107,7 +107,7 @@ def _set_aside(person_id: Any) -> Select[Objection]:
 
 def _acted_on(person_id: int) -> Select[int, int]:
     """Notice and subject, of the notices whose objections somebody handles: read once, however many those are."""
-    held = another(Objection, "held")
+    held = get_alias(Objection, "held")
     notices = select(held.notice_id).where(held.handler_id == person_id, held.state.in_(OPEN))
     acted = exists().where(
         JournalEntry.subject_id == NoticeSubject.subject_id,
@@ -142,7 +142,7 @@ def overtaken(notice: Notice, at: datetime) -> bool:
 
 def let_go() -> ColumnElement[datetime | None]:
     """Of a `NoticeSubject` with its `Notice`: when its gate opened, or that of a later notice in its place."""
-    later, of = another(Notice, "later"), another(NoticeSubject, "of_later")
+    later, of = get_alias(Notice, "later"), get_alias(NoticeSubject, "of_later")
     instead = (
         select(func.min(of.released_at))
         .join(later, later.id == of.notice_id)
@@ -155,7 +155,7 @@ def let_go() -> ColumnElement[datetime | None]:
 
 def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
     """That a `JournalEntry` is what an upheld objection led to; but who corrected a notice is that notice's author."""
-    upheld = another(JournalEntry, "upheld")
+    upheld = get_alias(JournalEntry, "upheld")
     posted = select(Notice.posted_at).where(Notice.id == notice_id).correlate(NoticeSubject).scalar_subquery()
     return (
         exists()

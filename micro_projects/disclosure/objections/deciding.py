@@ -12,7 +12,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import attributes
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.household_queries import with_households
@@ -114,7 +114,7 @@ def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: dateti
     require(own.voted_at is None, rules.VOTED)
     own.outcome, own.answer, own.voted_at = outcome, answer, now
     db.session.flush()
-    journal.write(by, "objection.vote", Subject("objection", objection.id), now, outcome=outcome)
+    journal.write_audit_entry(by, "objection.vote", Subject("objection", objection.id), now, outcome=outcome)
     cast = [seat for seat in panel if seat.voted_at is not None]
     agreed = rules.panel_outcome([seat.outcome or "" for seat in cast], len(panel))
     if agreed:
@@ -129,7 +129,9 @@ def reveal(by: Actor, objection: Objection, now: datetime) -> tuple[str, str]:
     notice = queries.notice_of(objection)
     permit(by, "objection.reveal", notice.place_id, notice.path)
     _require_holds(by, [objection], notice, "withdraw")
-    journal.write(by, "objection.reveal", Subject("objection", objection.id), now, objection=objection.code)
+    journal.write_audit_entry(
+        by, "objection.reveal", Subject("objection", objection.id), now, objection=objection.code
+    )
     person = objection.person_id
     return people.secret(person, "name") or "", people.secret(person, "phone") or ""
 
@@ -152,7 +154,9 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
         msgid = UNDRAWN
     handling.disclose_step(objection, notice, "objection.overdue", msgid, now, due=due)
     handling.hand_to(by, objection, notice, found, now)
-    journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
+    journal.write_audit_entry(
+        by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office
+    )
     if msgid == OVERDUE[office]:
         msgid, due = notifications.ESCALATED, objection.due_at
     notifications.about(
@@ -171,7 +175,9 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
     if found is None or found.handler is None:
         found = handling.find(objection, notice, now, "officer", set())
     handling.hand_to(by, objection, notice, found, now)
-    journal.write(by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office)
+    journal.write_audit_entry(
+        by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office
+    )
     to_others, to_nobody = (LEFT, NO_SUCCESSOR) if left else (STOOD_ASIDE, NOBODY_LEFT)
     msgid, due = to_others if found.handler or found.members else to_nobody, objection.due_at
     handling.disclose_step(objection, notice, "objection.undecided", msgid, now, due=due)
@@ -192,7 +198,9 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
         objection.due_at = later
         row = handling.subject_row(objection, notice)
         about = Subject(row.kind, row.id)
-        journal.write(by, "objection.extend", about, now, code=objection.code, until=later.isoformat())
+        journal.write_audit_entry(
+            by, "objection.extend", about, now, code=objection.code, until=later.isoformat()
+        )
         told, why = (
             (LONGER, notifications.LONGER) if later > until else (HOLIDAYS, notifications.LONGER_BY_HOLIDAYS)
         )
@@ -201,7 +209,7 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
             [objection.person_id], why, objection.code, now, due=later, private=objection.shielded
         )
         return
-    journal.move(objection, rules.MACHINE, "lapse", by=by, at=now)
+    journal.apply_transition(objection, rules.MACHINE, "lapse", by=by, at=now)
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.settled", LAPSED, now, due=due)
 
@@ -270,9 +278,9 @@ def _record(
     due = places.due_after(now, handling.pack_of(notice).appeal_days) if act == "reject" else None
     _set(alike, outcome=outcome, answer=answer, decided_at=now, due_at=due)
     journal.move_all(alike, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
-    said = by.id, outcome, answer, bulk.stored(now)
+    said = by.id, outcome, answer, bulk.encode_instant(now)
     rows = [(one.id, level, one.office, *said) for one in alike]
-    bulk.put(ObjectionDecision, "objection_id level office by_id outcome answer at", rows)
+    bulk.insert_rows(ObjectionDecision, "objection_id level office by_id outcome answer at", rows)
 
 
 def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) -> None:
@@ -326,5 +334,5 @@ def _told_together(objections: Sequence[Objection], about: Abouts) -> Iterator[N
     if not objections[1:]:
         yield
         return
-    with many(), together(), followers_of([one.row.id for one in about.values()]):
+    with many(), batch_notifications(), followers_of([one.row.id for one in about.values()]):
         yield

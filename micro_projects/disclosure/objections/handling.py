@@ -31,7 +31,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 NUMBER = N_("%(on)s当天（停售则为其后第一期）中国福利彩票3D开奖号码，按开奖次序的三位数字")
 DRAW_HOUR = 22
@@ -161,7 +161,7 @@ def _prepare_panel(
     objection.handler_id = None
     draw_at = now.astimezone(ZONE).replace(hour=DRAW_HOUR, minute=0, second=0, microsecond=0)
     draw_at += timedelta(days=1)
-    source = say(NUMBER, on={"day": draw_at.isoformat()}).chinese()
+    source = build_message(NUMBER, on={"day": draw_at.isoformat()}).chinese()
     lot = lots.prepare(by, "panel", subject_row(objection, notice), drawn_from, source, draw_at, now)
     objection.office, objection.panel_lot_id = "panel", lot.id
     db.session.flush()
@@ -178,7 +178,7 @@ def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) ->
     )
     objection.due_at = _due(objection, queries.notice_of(objection), now)
     ref = Subject("objection", objection.id)
-    journal.write(by, "objection.seat_panel", ref, now, lot=lot.code, members=list(seated))
+    journal.write_audit_entry(by, "objection.seat_panel", ref, now, lot=lot.code, members=list(seated))
     drawn = notifications.DRAWN if len(seated) == rules.PANEL else notifications.DRAWN_FEWER
     notifications.about(seated, drawn, objection.code, now, due=objection.due_at)
 
@@ -210,7 +210,7 @@ def disclose_step(
     facts = {name: value for name, value in known.items() if f"%({name})" in msgid}
     return disclose(
         kind,
-        say(msgid, **facts),
+        build_message(msgid, **facts),
         place_id=notice.place_id,
         path=notice.path,
         at=now,

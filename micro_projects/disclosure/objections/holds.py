@@ -16,7 +16,7 @@ from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 class Held(NamedTuple):
@@ -68,9 +68,9 @@ def select_at(subject_id: object, kind: object, then: object) -> Select[Objectio
 
 def who(objection: Objection) -> Sentence:
     """Who must do what until when before it lets go."""
-    office = say(objection_rules.OFFICES[objection.office])
+    office = build_message(objection_rules.OFFICES[objection.office])
     facts = {"due": objection.due_at} | ({} if objection.state == "rejected" else {"office": office})
-    return say(objection_rules.WAITS_FOR[objection.state], **facts)
+    return build_message(objection_rules.WAITS_FOR[objection.state], **facts)
 
 
 def part(proposal: Any, actor: Actor | None, now: datetime) -> str:

@@ -20,11 +20,11 @@ from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/c/<place>/objections")
@@ -56,7 +56,10 @@ def together(code: str) -> Any:
 def acknowledge_together(code: str) -> Any:
     """Take up the chosen ones."""
     return _do(
-        code, Decide(formdata=None), act, lambda chosen, at: deciding.acknowledge_together(me(), chosen, at)
+        code,
+        Decide(formdata=None),
+        begin_write,
+        lambda chosen, at: deciding.acknowledge_together(get_actor(), chosen, at),
     )
 
 
@@ -70,7 +73,10 @@ def decide_together(code: str) -> Any:
         return _page(code, form), 422
     outcome, answer = form.outcome.data, form.answer.data
     return _do(
-        code, form, publish, lambda chosen, at: deciding.decide_together(me(), chosen, outcome, answer, at)
+        code,
+        form,
+        publish,
+        lambda chosen, at: deciding.decide_together(get_actor(), chosen, outcome, answer, at),
     )
 
 
@@ -100,7 +106,7 @@ def _do(
 
 def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
     case = queries.find(code)
-    require(deciding.holds(me(), case.objection, case.notice), rules.NOT_HANDLER)
+    require(deciding.holds(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)
     form.outcome.choices = outcomes(case.notice.kind, overtaken=bearing.overtaken(case.notice, now()))
     beside = queries.beside(case.objection)
@@ -112,7 +118,7 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
         appeals={b.objection.id: queries.appeals(b.objection.id) for b in beside if b.objection.level},
         ticked=set(request.form.getlist("chosen")) or {code},
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         words=rules,
     )
 
@@ -122,7 +128,7 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
 def slip(code: str) -> Any:
     """A slip that says it was received: for the objector to keep, also for somebody without an account."""
     case = queries.find(code)
-    by, one = me(), case.objection
+    by, one = get_actor(), case.objection
     helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
     require(by.id == one.person_id or helps, rules.NOT_OBJECTOR)
     return render_template(

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Unique
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.objections.rules import MACHINE, OPEN
 from micro_projects.extensions import Base
 
@@ -142,13 +142,15 @@ class ObjectionVote(Base):
     voted_at: Mapped[datetime | None]
 
 
-only_steps("objection", MACHINE)
+enforce_transitions("objection", MACHINE)
 never_deleted("objection")
 append_only("objection_appeal")
 append_only("objection_decision")
 never_deleted("objection_vote")
-guard("objection_vote_once", "objection_vote", when="UPDATE", sqlite_if="OLD.voted_at IS NOT NULL")
-guard(
+add_check_trigger(
+    "objection_vote_once", "objection_vote", when="UPDATE", sqlite_if="OLD.voted_at IS NOT NULL"
+)
+add_check_trigger(
     "objection_fixed",
     "objection",
     when="UPDATE",
@@ -159,7 +161,7 @@ guard(
     ),
 )
 # Only what reached us while the notice ran is an objection; 24:00 of the last day is too late.
-guard(
+add_check_trigger(
     "objection_in_time",
     "objection",
     when="INSERT",
@@ -169,7 +171,7 @@ guard(
     ),
 )
 # Invariant 2, held by the database too: no gate opens before its time or over an open objection.
-guard(
+add_check_trigger(
     "notice_subject_held",
     "notice_subject",
     when="UPDATE",
@@ -181,7 +183,7 @@ guard(
         "AND (o.subject_id IS NULL OR o.subject_id = NEW.subject_id))"
     ),
 )
-guard(
+add_check_trigger(
     "notice_subject_early",
     "notice_subject",
     when="UPDATE",

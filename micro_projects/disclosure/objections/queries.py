@@ -12,10 +12,10 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.identity import Newcomer, recognised
+from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
 from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections.filing_queries import by_code_in_notice as by_code_in_notice
@@ -33,7 +33,7 @@ from micro_projects.disclosure.objections.rules import AT_ONCE, NO_OBJECTION, OP
 from micro_projects.extensions import db
 from micro_projects.kernel import desk
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
 
 
@@ -55,7 +55,7 @@ def find(code: str) -> Case:
         .outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
         .where(Objection.code == code)
     )
-    row = found(db.session.execute(query).first(), NO_OBJECTION)
+    row = require_found(db.session.execute(query).first(), NO_OBJECTION)
     return Case(row[0], row[1], row[2], row[3])
 
 
@@ -114,7 +114,7 @@ def of_lot(lot_id: int) -> Objection | None:
 
 def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str | None:
     """The answer to the objection upheld last as `outcome`, to a notice or to one it corrects: what is right."""
-    corrected, first = another(Notice, "corrected"), another(Notice, "first")
+    corrected, first = get_alias(Notice, "corrected"), get_alias(Notice, "first")
     query = (
         select(Objection.answer)
         .join(first, first.id == Objection.notice_id)
@@ -349,7 +349,7 @@ def _select_owner_row(log_id: int, log_index: int) -> Select[SubjectRow]:
 
 def with_phone_and_name(phone: str, name: str) -> int | None:
     """Somebody already known by this phone number under this very name."""
-    return recognised([Newcomer(name, phone=phone)])[0]
+    return match_people([Newcomer(name, phone=phone)])[0]
 
 
 def fresh(members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int) -> list[int]:

@@ -31,13 +31,13 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines, words
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines, translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding, pressed
+from micro_projects.web.transactions import begin_create, begin_form_write, begin_write
 
 PROCEDURE = "procedure"
 ONLY_ONE = 3
@@ -63,7 +63,7 @@ def object_post(code: str) -> Any:
     form = _offered(Object(), one)
     return handle_form(
         form,
-        lambda at: objection_actions.file_objection(me(), one, _said(form, one), at),
+        lambda at: objection_actions.file_objection(get_actor(), one, _said(form, one), at),
         lambda refused: _object_page(one, form, refused),
         lambda made: url_for("notices.objection", code=made.code),
     )
@@ -101,14 +101,16 @@ def enter_post(code: str) -> Any:
 
     def enter(at: datetime) -> Objection:
         require(known or name, rules.FORM_INCOMPLETE)
-        return objection_actions.enter_objection(me(), one, said, name, phone, box_on, at, person_id=person)
+        return objection_actions.enter_objection(
+            get_actor(), one, said, name, phone, box_on, at, person_id=person
+        )
 
     return handle_form(
         None,
         enter,
         lambda refused: _object_page(one, form, refused),
         lambda made: url_for("notices.objection", code=made.code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -138,7 +140,7 @@ def _said(form: Object, one: Notice) -> Said:
 
 def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> str:
     entering = isinstance(form, Enter)
-    require(not entering or may(me(), "objection.enter", one.place_id, one.path), NOT_ALLOWED)
+    require(not entering or may(get_actor(), "objection.enter", one.place_id, one.path), NOT_ALLOWED)
     if form.about.choices is None:
         _offered(form, one)
     at = now()
@@ -147,10 +149,10 @@ def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> s
         notice=one,
         title=showing.title(one),
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         running=objection_rules.running(one.posted_at, one.ends_at, at),
         owed=seems_over(one, at),
-        entitled=bool(objection_actions.standing_of(me(), one)),
+        entitled=bool(objection_actions.standing_of(get_actor(), one)),
     )
 
 
@@ -165,11 +167,13 @@ def objection(code: str) -> Any:
 
 
 def _page(case: Case, status: int = 200, **more: Any) -> Any:
-    one, by = case.objection, me_or_none()
+    one, by = case.objection, get_actor_or_none()
     panel = objection_queries.panel(one) if one.panel_lot_id else []
     seat = next((s for s in panel if by and s.person_id == by.person_id), None)
     handles = one.state in ("received", "acknowledged") and _is_handler(by, one, case.notice)
-    aside = handles and objection_deciding.has_part(me(), [one], handling.about_each([one], case.notice))
+    aside = handles and objection_deciding.has_part(
+        get_actor(), [one], handling.about_each([one], case.notice)
+    )
     handles = handles and not aside
     own = by is not None and by.person_id == one.person_id
     helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
@@ -177,7 +181,7 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
     late = (handles or one.state == "upheld") and bearing.overtaken(case.notice, one.decided_at or now())
     form.outcome.choices = outcomes(case.notice.kind, overtaken=late)
     about = [Subject(case.about.kind, case.about.id)] if case.about else []
-    shows(one.level)
+    record_version(one.level)
     page = render_template(
         "disclosure/objections/objection.html",
         **case._asdict(),
@@ -191,7 +195,7 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
         panel=panel,
         seat=seat,
         handles=handles,
-        aside=words(objection_rules.TOOK_PART, {}) if aside else (),
+        aside=translate_refusal(objection_rules.TOOK_PART, {}) if aside else (),
         others=len(objection_queries.beside(one)) if handles and one.handler_id else 0,
         own=own,
         acts_for=own or helps,
@@ -227,9 +231,9 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
 
 def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
     case = objection_queries.find(code)
-    with pressed() as at:
+    with begin_form_write() as at:
         require_unchanged(case.objection.level)
-        step(me(), case.objection, at)
+        step(get_actor(), case.objection, at)
     return redirect(url_for("notices.objection", code=code), 303)
 
 
@@ -265,7 +269,7 @@ def decide(code: str) -> Any:
 @allow("objection.vote")
 def vote(code: str) -> Any:
     """A panel member votes; shown beforehand, the outcome would tell how the others voted."""
-    return _answer(code, objection_deciding.vote, act)
+    return _answer(code, objection_deciding.vote, begin_write)
 
 
 def _answer(
@@ -278,12 +282,14 @@ def _answer(
 
     def do(at: datetime) -> None:
         require_unchanged(case.objection.level)
-        step(me(), case.objection, form.outcome.data, form.answer.data, at)
+        step(get_actor(), case.objection, form.outcome.data, form.answer.data, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _page(objection_queries.find(code), extra=lines(refused), decide_form=form),
+        lambda refused: _page(
+            objection_queries.find(code), extra=format_refusal_lines(refused), decide_form=form
+        ),
         url_for("notices.objection", code=code),
         within=within,
     )
@@ -297,12 +303,14 @@ def appeal(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(case.objection.level)
-        objection_actions.appeal(me(), case.objection, form.text.data, at)
+        objection_actions.appeal(get_actor(), case.objection, form.text.data, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _page(objection_queries.find(code), extra=lines(refused), appeal_form=form),
+        lambda refused: _page(
+            objection_queries.find(code), extra=format_refusal_lines(refused), appeal_form=form
+        ),
         url_for("notices.objection", code=code),
     )
 
@@ -312,6 +320,6 @@ def appeal(code: str) -> Any:
 def identity(code: str) -> Any:
     """The handler sees who made it; the look is journalled."""
     case = objection_queries.find(code)
-    with act() as at:
-        name, phone = objection_deciding.reveal(me(), case.objection, at)
+    with begin_write() as at:
+        name, phone = objection_deciding.reveal(get_actor(), case.objection, at)
     return _page(objection_queries.find(code), identity_name=name, identity_phone=phone)

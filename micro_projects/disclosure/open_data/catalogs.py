@@ -16,7 +16,7 @@ from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.disclosure.open_data.tables.tables import as_json
 from micro_projects.disclosure.open_data.tables.writing import instant
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 CONTEXT = {
     "dcat": "http://www.w3.org/ns/dcat#",
@@ -37,7 +37,10 @@ Json = dict[str, Any]
 
 def catalog() -> tuple[bytes, datetime | None]:
     """The catalogue, and when the newest disclosure in it was made: three statements."""
-    district, known = found(places.district(), NO_FILE), {place.id: place for place in places.communities()}
+    district, known = (
+        require_found(places.district(), NO_FILE),
+        {place.id: place for place in places.communities()},
+    )
     states = {key: state for key, state in sorted(queries.states(parts=False).items()) if key[0] in known}
     newest = max((state.newest for state in states.values() if state.newest), default=None)
     here = _address("open_data.catalog")

@@ -20,8 +20,8 @@ from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import FILE
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found, require
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.web.concurrency_limit import acquire_slot
 
 
 class File(NamedTuple):
@@ -42,7 +42,7 @@ class _Key(NamedTuple):
 
 def file(place: Place, year: int, name: str) -> File:
     """One file of a cycle: one statement when it was made before, five when not; refused (404) when there is none."""
-    return found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
+    return require_found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
 
 
 def sizes(place: Place, year: int, state: State | None = None) -> dict[str, int]:
@@ -71,13 +71,13 @@ class _Where(NamedTuple):
 
 @lru_cache(maxsize=8)
 def _dataset(key: _Key, where: _Where) -> Dataset:
-    with seat():
+    with acquire_slot():
         return producing.dataset(where.place, key.state.year)
 
 
 @lru_cache(maxsize=256)
 def _file(key: _Key, where: _Where, name: str) -> File | None:
-    with seat():
+    with acquire_slot():
         data = _dataset(key, where)
         body = producing.make(data, name)
     return None if body is None else File(body, hashlib.sha256(body).hexdigest(), data.newest)
@@ -103,7 +103,7 @@ def meeting(place: Place, code: str) -> File:
     base: str = current_app.extensions["settings"].base_url
     key, where = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Where(place)
     data = _of_place(key, where)
-    found(
+    require_found(
         (data is not None and calendars.is_called(data, code)) or None, NO_FILE
     )  # codes made up cost nothing more
     return _feed(key, where, code)
@@ -112,17 +112,17 @@ def meeting(place: Place, code: str) -> File:
 @lru_cache(maxsize=8)
 def _of_place(key: tuple[object, ...], where: _Where) -> Dataset | None:
     """Everything a place disclosed, put together once for all its feeds."""
-    with seat():
+    with acquire_slot():
         return producing.of_place(where.place)
 
 
 @lru_cache(maxsize=256)
 def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
-    with seat():
+    with acquire_slot():
         told = _of_place(key, where)
         require(told is not None or name.endswith(".ics"), NO_FILE)
         data = told or Dataset(producing.where(where.place, 0), [])
-        body = found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
+        body = require_found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
     return File(body, hashlib.sha256(body).hexdigest(), told.newest if told else None)
 
 
@@ -130,7 +130,7 @@ def firms(district: Place, ending: str) -> File:
     """What each firm was paid, over the whole district; refused (404) in any other format."""
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, district.code, queries.district_state())
-    return _firms(key, _Where(district), found(FIRMS.get(ending) and ending, NO_FILE))
+    return _firms(key, _Where(district), require_found(FIRMS.get(ending) and ending, NO_FILE))
 
 
 FIRMS: dict[str, Callable[[Dataset], bytes]] = {
@@ -142,7 +142,7 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 @lru_cache(maxsize=6)
 def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File:
-    with seat():
+    with acquire_slot():
         data = producing.of_district(where.place)
         body = FIRMS[ending](data)
     return File(body, hashlib.sha256(body).hexdigest(), data.newest if data.told else None)
@@ -151,14 +151,14 @@ def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File:
 def catalog() -> File:
     """The district's catalogue; made again when anything was disclosed, or a place has another name."""
     base: str = current_app.extensions["settings"].base_url
-    named = (found(places.district(), NO_FILE), *places.communities())
+    named = (require_found(places.district(), NO_FILE), *places.communities())
     names = tuple((place.code, place.name, place.name_en) for place in named)
     return _catalog((str(db.engine.url), base, names, queries.district_state()))
 
 
 @lru_cache(maxsize=1)
 def _catalog(key: tuple[object, ...]) -> File:
-    with seat():
+    with acquire_slot():
         body, at = catalogs.catalog()
     return File(body, hashlib.sha256(body).hexdigest(), at)
 
@@ -167,6 +167,6 @@ def _catalog(key: tuple[object, ...]) -> File:
 def dictionary(ending: str) -> File:
     """The dictionary in one format, made once; refused (404) in any other."""
     makers = {"csv": dictionary_file.as_csv, "json": dictionary_file.as_object}
-    body = found(makers.get(ending), NO_FILE)()
+    body = require_found(makers.get(ending), NO_FILE)()
     changed = datetime.fromtimestamp(FILE.stat().st_mtime, UTC)
     return File(body, hashlib.sha256(body).hexdigest(), changed)

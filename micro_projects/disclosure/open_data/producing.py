@@ -15,7 +15,7 @@ from micro_projects.disclosure.open_data.feeds import calendars
 from micro_projects.disclosure.open_data.making import MAKERS, Make, make, names
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 __all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "names", "of_place", "where"]
 
@@ -47,7 +47,7 @@ def dataset(
     told = queries.of_cycle(state.cycle_id, upto, also)
     if only:
         told = [one for one in told if _bears_on(one, only)]
-    found(told or None, NO_CYCLE)
+    require_found(told or None, NO_CYCLE)
     return Dataset(where(place, year), told, only)
 
 

@@ -17,7 +17,7 @@ from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 _TOLD = ("text", "facts", "said-%", "person-%", *ATTACHED)
 """Parts that rows are made from: the sentence, the facts with names and own words, a round's files."""
@@ -70,7 +70,7 @@ def states(
 
 def state(place: Place, year: int) -> State:
     """The state of one cycle; refused (404) when nothing of it is disclosed."""
-    return found(states(place.id, year).get((place.id, year)), NO_CYCLE)
+    return require_found(states(place.id, year).get((place.id, year)), NO_CYCLE)
 
 
 def _subject() -> Any:
@@ -102,7 +102,7 @@ def cycle_of_project(code: str) -> tuple[Place, int]:
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(SubjectRow.kind == "project", SubjectRow.code == code)
     )
-    row: Any = found(db.session.execute(query).first(), NO_CYCLE)
+    row: Any = require_found(db.session.execute(query).first(), NO_CYCLE)
     return row[0], row[1]
 
 

@@ -12,7 +12,7 @@ from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
 
 FILES = (
@@ -68,7 +68,7 @@ def _sent(place: str, year: int, name: str) -> Response:
 @allow("open_data.read")
 def firms(ending: str) -> Any:
     """What each firm was paid in each year, over the whole district."""
-    one = kept.firms(found(places.district(), NO_FILE), ending)
+    one = kept.firms(require_found(places.district(), NO_FILE), ending)
     return answering.answer(one.body, one.sha256, one.at, f"firms.{ending}")
 
 
@@ -77,7 +77,7 @@ def firms(ending: str) -> Any:
 @allow("open_data.read")
 def district(words: bool) -> Any:
     """Every community and year in one archive, sent while it is made."""
-    return wholes.sent(found(places.district(), NO_FILE), words)
+    return wholes.sent(require_found(places.district(), NO_FILE), words)
 
 
 @bp.get("/open-data/catalog.jsonld")

@@ -23,7 +23,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 WHY = {
     "outage": N_("公示%(notice)s期间系统曾无法访问，截止时间由%(before)s顺延到%(ends)s。"),
@@ -130,7 +130,7 @@ def _lengthen(
     ref = Subject(entry.subject_kind or "", entry.subject_id or 0)
     disclose(
         "notice.extended",
-        say(WHY[reason], notice=notice.code, before=before, ends=new.ends),
+        build_message(WHY[reason], notice=notice.code, before=before, ends=new.ends),
         place_id=notice.place_id,
         path=notice.path,
         at=now,
@@ -146,7 +146,7 @@ def _lengthen(
             "outage": _outage_facts(outage),
         },
     )
-    journal.write(by, "notice.extend", ref, now, notice=notice.code, reason=reason)
+    journal.write_audit_entry(by, "notice.extend", ref, now, notice=notice.code, reason=reason)
     notifications.extended(notice, reason, now)
 
 

@@ -11,7 +11,7 @@ from micro_projects.disclosure.periods import rules
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 KINDS = ("overdue", "_late")
 """How the kinds of disclosure end that call somebody late."""
@@ -39,5 +39,5 @@ def with_outage(late: Sentence, outage: Outage | None) -> Sentence:
         return late
     began = {"moment": outage.starts_at.isoformat()}
     if outage.ends_at is None:
-        return say(DURING, late=late, since=began)
-    return say(AFTER, late=late, since=began, until={"moment": outage.ends_at.isoformat()})
+        return build_message(DURING, late=late, since=began)
+    return build_message(AFTER, late=late, since=began, until={"moment": outage.ends_at.isoformat()})

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.disclosure.periods.rules import REASONS
 from micro_projects.extensions import Base
 
@@ -44,7 +44,7 @@ class NoticeExtension(Base):
 
 append_only("notice_extension")
 # A period only ever grows, and never without the row that says why.
-guard(
+add_check_trigger(
     "notice_lengthens",
     "notice",
     when="UPDATE",

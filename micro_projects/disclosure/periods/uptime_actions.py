@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.periods import uptime_queries as queries
@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 OUTAGE = N_("系统从%(since)s到%(until)s无法访问，共%(minutes)d分钟；受影响的公示按规则顺延。")
 LASTS = N_(
@@ -49,7 +49,13 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
             _end(outage, now)
     elif outage is not None and before < outage.found_at + NOTICED_AFTER <= now:  # once, and not for a start
         admins = {one.person_id for one in holders(queries.district().path, now, ("admin",))}
-        send(admins, say(LASTS, since={"moment": outage.starts_at.isoformat()}), "/uptime", now, at_once=True)
+        send_notification(
+            admins,
+            build_message(LASTS, since={"moment": outage.starts_at.isoformat()}),
+            "/uptime",
+            now,
+            at_once=True,
+        )
 
 
 def in_doubt(now: datetime) -> bool:
@@ -85,7 +91,7 @@ def _end(outage: Outage, now: datetime) -> None:
     root = queries.district()
     disclose(
         "uptime.outage",
-        say(
+        build_message(
             OUTAGE,
             since={"moment": outage.starts_at.isoformat()},
             until={"moment": now.isoformat()},

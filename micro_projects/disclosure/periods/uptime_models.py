@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -43,19 +43,19 @@ class Outage(Base):
 never_deleted("heartbeat")
 never_deleted("outage")
 # There is one at a time.
-guard(
+add_check_trigger(
     "outage_one",
     "outage",
     when="INSERT",
     sqlite_if="NEW.ends_at IS NULL AND EXISTS (SELECT 1 FROM outage o WHERE o.ends_at IS NULL)",
 )
-guard(
+add_check_trigger(
     "heartbeat_forward",
     "heartbeat",
     when="UPDATE",
     sqlite_if="NEW.seen_at < OLD.seen_at OR NEW.since <> OLD.since OR NEW.part <> OLD.part",
 )
-guard(
+add_check_trigger(
     "outage_fixed",
     "outage",
     when="UPDATE",

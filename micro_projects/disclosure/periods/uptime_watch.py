@@ -10,7 +10,7 @@ from flask import Flask
 
 from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
 EVERY = 60.0
@@ -35,7 +35,7 @@ class Watch:
         served = is_served(self._port)
         self._next = time.monotonic() + (EVERY if served else AGAIN)
         try:
-            with self._app.app_context(), act() as now:
+            with self._app.app_context(), begin_write() as now:
                 uptime_actions.beat(CLOCK_ACTOR, served, now)
         except Exception:
             log.exception("could not note whether pages are served")

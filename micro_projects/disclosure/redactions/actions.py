@@ -15,7 +15,7 @@ from sqlalchemy import update
 
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Log, LogEntry
@@ -29,7 +29,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 TEXT = "text"
 """The part that is the binding sentence; what fills it is sealed along with it."""
@@ -80,7 +80,7 @@ def request(
     db.session.flush()
     for name in parts:
         db.session.add(named(row, name))
-    journal.write(by, "redaction.request", _ref(row), now, code=row.code, parts=parts)
+    journal.write_audit_entry(by, "redaction.request", _ref(row), now, code=row.code, parts=parts)
     return row
 
 
@@ -108,7 +108,7 @@ def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
     row.confirmed_by, row.confirmed_at = by.id, now
     until = places.due_after(now, rules.APPEAL_DAYS)
     row.appeal_until = row.due_at = until
-    journal.move(row, rules.MACHINE, "confirm", by=by, at=now, code=row.code)
+    journal.apply_transition(row, rules.MACHINE, "confirm", by=by, at=now, code=row.code)
     hide(row)
     return disclose_hidden(row, log, now)
 
@@ -136,7 +136,7 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
     """The entry that says which parts were withheld, on what ground, by which two offices."""
     names = [part.name for part in queries.parts(row.id)]
     hashes = [file.sha256.hex() for file in queries.files(row)]
-    words = say(
+    words = build_message(
         (FILES_HIDDEN if hashes else HIDDEN)[row.ground],
         log=log.code,
         index=row.index,
@@ -166,8 +166,8 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
 def decline(by: Actor, row: Redaction, now: datetime) -> None:
     """Either office lets the request go: what was disclosed stays public."""
     permit(by, "redaction.decline", row.place_id, row.path)
-    journal.move(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
-    _tell({row.requested_by} - {by.id}, row, say(DECLINED, code=row.code), now)
+    journal.apply_transition(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
+    _tell({row.requested_by} - {by.id}, row, build_message(DECLINED, code=row.code), now)
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
@@ -191,9 +191,9 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
             upheld=None,
         )
     )
-    journal.write(by, "redaction.appeal", _ref(row), now, code=row.code)
-    _disclose(row, "redaction.appealed", say(APPEALED, code=row.code), now, {"redaction": row.code})
-    _tell([by.id], row, say(APPEAL_RECEIVED, code=row.code), now)
+    journal.write_audit_entry(by, "redaction.appeal", _ref(row), now, code=row.code)
+    _disclose(row, "redaction.appealed", build_message(APPEALED, code=row.code), now, {"redaction": row.code})
+    _tell([by.id], row, build_message(APPEAL_RECEIVED, code=row.code), now)
     if not overdue.deciders(row, now):
         overdue.ask_for_another(row, overdue.due_of(queries.open_appeals(row.id)[0]), now)
 
@@ -203,7 +203,7 @@ def reveal(by: Actor, row: Redaction, now: datetime) -> None:
     permit(by, "redaction.reveal", row.place_id, row.path)
     require(queries.open_appeals(row.id) and row.state == "hidden", rules.NO_APPEAL)
     require(not queries.took_part(row, by.id), rules.TOOK_PART)
-    journal.write(by, "redaction.reveal", _ref(row), now, code=row.code)
+    journal.write_audit_entry(by, "redaction.reveal", _ref(row), now, code=row.code)
 
 
 def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
@@ -214,8 +214,8 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
     require(waiting and row.state == "hidden", rules.NO_APPEAL)
     for one in waiting:
         one.decided_by, one.decided_at, one.upheld = by.id, now, upheld
-    journal.write(by, "redaction.decide_appeal", _ref(row), now, code=row.code, upheld=upheld)
-    words = say(UPHELD if upheld else REJECTED, code=row.code)
+    journal.write_audit_entry(by, "redaction.decide_appeal", _ref(row), now, code=row.code, upheld=upheld)
+    words = build_message(UPHELD if upheld else REJECTED, code=row.code)
     if upheld:
         restore(by, row, now)
     else:
@@ -225,7 +225,7 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
 
 def restore(by: Actor, row: Redaction, now: datetime) -> None:
     """Put back exactly what was sealed (the database allows nothing else), and say so: an appeal was upheld."""
-    journal.move(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
+    journal.apply_transition(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
         if sealed.name == TEXT:
@@ -235,7 +235,7 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
         file_actions.unseal(file)
     db.session.flush()
     calls.emit("withheld", "disclosure", row.log_id, row.index)
-    words = say(UPHELD, code=row.code)
+    words = build_message(UPHELD, code=row.code)
     _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": True})
 
 
@@ -248,7 +248,9 @@ def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
     later = making_up.later_appeal(since, places.due_after(since, rules.APPEAL_DAYS), now)
     if later:
         row.appeal_until = row.due_at = later
-        journal.write(by, "redaction.extend", _ref(row), now, code=row.code, until=later.isoformat())
+        journal.write_audit_entry(
+            by, "redaction.extend", _ref(row), now, code=row.code, until=later.isoformat()
+        )
     return later is not None
 
 
@@ -256,7 +258,7 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
     """The clock: the time for appeals is over; the sealed bytes and salts are destroyed, which is disclosed."""
     permit(by, "redaction.destroy", row.place_id, row.path)
     require(not queries.open_appeals(row.id), rules.APPEAL_OPEN)
-    journal.move(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
+    journal.apply_transition(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
     names = [part.name for part in queries.parts(row.id)]
     for sealed in queries.seals(row.log_id, row.index, names):
         sealed.salt = sealed.body = None
@@ -267,7 +269,9 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
     for file in (files := [one for one in queries.files(row) if one.id not in kept]):
         file_actions.destroy(file)
     if names or files:
-        words = say(FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files))
+        words = build_message(
+            FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files)
+        )
         _disclose(row, "redaction.destroyed", words, now, {"parts": names, "redaction": row.code})
 
 
@@ -300,7 +304,7 @@ def _disclose(
 
 
 def _tell(people: Iterable[int | None], row: Redaction, words: Sentence, now: datetime) -> None:
-    send(people, words, f"/redactions/{row.code}", now)
+    send_notification(people, words, f"/redactions/{row.code}", now)
 
 
 def _ref(row: Redaction) -> Subject:

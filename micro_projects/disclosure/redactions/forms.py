@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, SelectChoice, SelectMultipleField, StringField, SubmitField, TextAreaField
 from wtforms.widgets import CheckboxInput, ListWidget
 
-from micro_projects.web.forms import Form, at_most, chosen, public, required
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers, require_choice, required
 
 
 class Withhold(Form):
@@ -14,14 +14,14 @@ class Withhold(Form):
 
     parts = SelectMultipleField(
         _l("遮盖哪些部分"),
-        [chosen(_l("请至少勾选一个部分。"))],
+        [require_choice(_l("请至少勾选一个部分。"))],
         description=_l("只勾选必须遮盖的；其余部分照常公开，也照常可以核对。"),
         widget=ListWidget(prefix_label=False),
         option_widget=CheckboxInput(),
     )
     ground = RadioField(
         _l("理由"),
-        [chosen(_l("请选择理由。"))],
+        [require_choice(_l("请选择理由。"))],
         choices=[
             SelectChoice("personal", _l("含有个人信息，本人要求或依法不应公开")),
             SelectChoice("statute", _l("内容违反一条具体的法律规定")),
@@ -31,7 +31,7 @@ class Withhold(Form):
     )
     reference = StringField(
         _l("依据哪一条、哪一份"),
-        [required(_l("请写明法律名称和条款，或裁判文书的文号。")), at_most(120), public],
+        [required(_l("请写明法律名称和条款，或裁判文书的文号。")), at_most(120), reject_personal_numbers],
         description=_l(
             "例如：《中华人民共和国个人信息保护法》第四十七条。这一栏会公开，不要写姓名和被遮盖的内容。"
         ),
@@ -56,7 +56,7 @@ class DecideRedaction(Form):
 
     upheld = RadioField(
         _l("裁决"),
-        [chosen(_l("请选择裁决。"))],
+        [require_choice(_l("请选择裁决。"))],
         choices=[
             SelectChoice("yes", _l("申诉成立，恢复公开")),
             SelectChoice("no", _l("申诉不成立，不恢复")),

@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 FILE = "withheld.jsonl"
 Line = dict[str, Any]
@@ -124,7 +124,7 @@ def carry_out(home: Path) -> int:
     done = 0
     db.session.rollback()
     for code in [line["code"] for line in undone(home)]:
-        with act() as now:
+        with begin_write() as now:
             for line in undone(home):  # under the lock: nobody else did it meanwhile
                 if line["code"] == code:
                     again(line, now)
@@ -143,15 +143,19 @@ def again(line: Line, now: datetime) -> None:
         return
     if row is None:
         if (earlier := queries.waiting(entry.log_id, entry.index)) is not None:  # it ended before the next
-            journal.move(earlier, rules.MACHINE, "decline", by=CLOCK_ACTOR, at=now, code=earlier.code)
+            journal.apply_transition(
+                earlier, rules.MACHINE, "decline", by=CLOCK_ACTOR, at=now, code=earlier.code
+            )
         row = _made(line, entry, now)
     row.again_at = now
     row.confirmed_office, row.confirmed_by = line["confirmed_office"], _known(line["confirmed_by"])
     row.confirmed_at, row.appeal_until, row.due_at = (
         _at(line[name]) for name in ("confirmed_at", "appeal_until", "due_at")
     )
-    journal.move(row, rules.MACHINE, "confirm", by=CLOCK_ACTOR, at=now, code=row.code)
-    journal.write(CLOCK_ACTOR, "redaction.again", Subject("redaction", row.id), now, code=row.code)
+    journal.apply_transition(row, rules.MACHINE, "confirm", by=CLOCK_ACTOR, at=now, code=row.code)
+    journal.write_audit_entry(
+        CLOCK_ACTOR, "redaction.again", Subject("redaction", row.id), now, code=row.code
+    )
     actions.hide(row)
     actions.disclose_hidden(row, db.session.get_one(Log, entry.log_id), now)
 

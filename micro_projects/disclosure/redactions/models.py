@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions.rules import MACHINE
 from micro_projects.extensions import Base
 
@@ -119,8 +119,8 @@ class RedactionAppeal(Base):
 
 for table in ("redaction", "redaction_part", "redaction_appeal"):
     never_deleted(table)
-only_steps("redaction", MACHINE)
-guard(
+enforce_transitions("redaction", MACHINE)
+add_check_trigger(
     "redaction_fixed",
     "redaction",
     when="UPDATE",
@@ -132,7 +132,7 @@ guard(
     ),
 )
 # What is sealed is what was taken out, and goes only as a whole.
-guard(
+add_check_trigger(
     "redaction_part_sealed",
     "redaction_part",
     when="UPDATE",
@@ -141,7 +141,7 @@ guard(
         "AND (NEW.body <> OLD.body OR NEW.salt <> OLD.salt))"
     ),
 )
-guard(
+add_check_trigger(
     "redaction_appeal_decided_once",
     "redaction_appeal",
     when="UPDATE",

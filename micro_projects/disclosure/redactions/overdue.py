@@ -10,10 +10,10 @@ from sqlalchemy import select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import DueWork
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.redactions import queries, rules
 from micro_projects.disclosure.redactions.models import Redaction, RedactionAppeal
@@ -22,7 +22,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 JOB = "redaction.appeal_late"
 LATE = N_(
@@ -53,7 +53,7 @@ def late(now: datetime) -> Sequence[Late]:
     query = (
         select(RedactionAppeal, Redaction)
         .join(Redaction, Redaction.id == RedactionAppeal.redaction_id)
-        .where(RedactionAppeal.decided_at.is_(None), Redaction.state == fixed("hidden"))
+        .where(RedactionAppeal.decided_at.is_(None), Redaction.state == inline_literal("hidden"))
         .order_by(RedactionAppeal.id)
     )
     rows = [(row[0], row[1]) for row in db.session.execute(query)]
@@ -73,7 +73,9 @@ def deciders(row: Redaction, now: datetime) -> set[int]:
 def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
     """Nobody may decide: both offices and the administrator hear it."""
     told = {one.person_id for one in holders(row.path, now, (*rules.OFFICES, "admin"))}
-    send(told, say(ANOTHER, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True)
+    send_notification(
+        told, build_message(ANOTHER, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True
+    )
 
 
 def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
@@ -85,15 +87,17 @@ def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
     offices, people = tuple(rules.OFFICES), deciders(row, now)
     disclose(
         "redaction.appeal_overdue",
-        say(LATE if people else NOBODY, code=row.code, due=due),
+        build_message(LATE if people else NOBODY, code=row.code, due=due),
         place_id=row.place_id,
         path=row.path,
         at=now,
         facts={"due_at": due.isoformat(), "offices": list(offices), "redaction": row.code},
         reason_code=row.ground,
     )
-    journal.write(by, "redaction.escalate", Subject("redaction", row.id), now, code=row.code)
+    journal.write_audit_entry(by, "redaction.escalate", Subject("redaction", row.id), now, code=row.code)
     if not people:
         ask_for_another(row, due, now)
         return
-    send(people, say(DECIDE, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True)
+    send_notification(
+        people, build_message(DECIDE, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True
+    )

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, ScalarSelect, Select, String, and_, cast, 
 from micro_projects.community.files.models import File
 from micro_projects.community.files.queries import open_to_all
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.expressions import fixed, in_or_below
+from micro_projects.db.expressions import in_or_below, inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, Notice
 from micro_projects.disclosure.log.rules import NO_ENTRY
@@ -20,7 +20,7 @@ from micro_projects.disclosure.redactions.models import Redaction, RedactionAppe
 from micro_projects.disclosure.redactions.rules import NEVER, NO_REDACTION, OFFICES, SHOWN_STATES, other
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 class Case(NamedTuple):
@@ -39,14 +39,16 @@ def case(code: str) -> Case:
         .join(Log, Log.id == Redaction.log_id)
         .where(Redaction.code == code)
     )
-    row = found(db.session.execute(query).first(), NO_REDACTION)
+    row = require_found(db.session.execute(query).first(), NO_REDACTION)
     return Case(row[0], row[1], row[2])
 
 
 def entry(log: str, index: int) -> tuple[LogEntry, Log]:
     """The entry a request is about; refused (404) when there is none."""
     query = select(LogEntry, Log).join(Log, Log.id == LogEntry.log_id)
-    row = found(db.session.execute(query.where(Log.code == log, LogEntry.index == index)).first(), NO_ENTRY)
+    row = require_found(
+        db.session.execute(query.where(Log.code == log, LogEntry.index == index)).first(), NO_ENTRY
+    )
     return row[0], row[1]
 
 
@@ -80,7 +82,7 @@ def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
 
 def entry_beside(file: File) -> tuple[str, int]:
     """Log and index of the entry that came with a file, else the last before it: of its subject, else of its cycle."""
-    subject = found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
+    subject = require_found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
     query = select(Log.code, LogEntry.index).join(Log, Log.id == LogEntry.log_id)
     query = query.where(
         LogEntry.place_id == file.place_id, *(~LogEntry.kind.startswith(one) for one in NEVER)
@@ -91,7 +93,7 @@ def entry_beside(file: File) -> tuple[str, int]:
         db.session.execute(query.where(LogEntry.subject_kind == kind, LogEntry.subject_id == id_)).first()
         for kind, id_ in ((subject.kind, subject.id), ("cycle", subject.cycle_id))
     )
-    log, index = found(next(filter(None, near), None), NO_ENTRY)
+    log, index = require_found(next(filter(None, near), None), NO_ENTRY)
     return log, index
 
 
@@ -111,7 +113,7 @@ def content(log_id: int, index: int) -> dict[str, ContentPart]:
 def waiting(log_id: int, index: int) -> Redaction | None:
     """The request about an entry that waits for the other office."""
     query = select(Redaction).where(
-        Redaction.log_id == log_id, Redaction.index == index, Redaction.state == fixed("requested")
+        Redaction.log_id == log_id, Redaction.index == index, Redaction.state == inline_literal("requested")
     )
     return db.session.scalar(query)
 
@@ -278,7 +280,7 @@ def _over(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
     still_open = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
     )
-    query = select(Redaction).where(Redaction.state == fixed("hidden"), Redaction.due_at <= now)
+    query = select(Redaction).where(Redaction.state == inline_literal("hidden"), Redaction.due_at <= now)
     query = query.where(still_open if appealed else ~still_open)
     return db.session.scalars(query.order_by(Redaction.due_at)).all()
 
@@ -293,6 +295,9 @@ def on_desk(actor: Actor) -> Sequence[Redaction]:
         return []
     query = select(Redaction).where(
         in_or_below(Redaction.path, paths),
-        or_(Redaction.state == fixed("requested"), and_(Redaction.state == fixed("hidden"), appealed)),
+        or_(
+            Redaction.state == inline_literal("requested"),
+            and_(Redaction.state == inline_literal("hidden"), appealed),
+        ),
     )
     return db.session.scalars(query.order_by(Redaction.id)).all()

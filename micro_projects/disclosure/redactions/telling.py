@@ -42,7 +42,7 @@ def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
     return f"CAST({text} AS BLOB)" if compiler.dialect.name == "sqlite" else f"convert_to({text}, 'UTF8')"
 
 
-def told(
+def redact_column(
     text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any, at: Any = None
 ) -> ColumnElement[str]:
     """A column that was disclosed as a part about a subject; `WITHHELD` once none of those parts has it any more.
@@ -55,7 +55,7 @@ def told(
     return _told(text, _about(subject_kind, subject_id, kind, part), *own, *then)
 
 
-def told_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
+def redact_column_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
     """The same of own words, where a row does not name the subject: among those `entries` of a kind."""
     redacted = tuple_(LogEntry.log_id, LogEntry.index).in_(select(Redaction.log_id, Redaction.index))
     return _told(text, _parts("said", LogEntry.kind == _fixed(kind), *entries), redacted)

@@ -23,12 +23,12 @@ from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import moment
-from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import act, pressed
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.transactions import begin_form_write, begin_write
 
 EXCERPT = 60
 
@@ -53,12 +53,12 @@ def redaction(code: str) -> Any:
 
 def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: bool = False) -> str:
     case = queries.case(code)
-    row, actor = case.redaction, me_or_none()
+    row, actor = case.redaction, get_actor_or_none()
     works = may(actor, "redaction.confirm", row.place_id, row.path)
     require(works or row.state in rules.SHOWN_STATES, rules.NO_REDACTION)
     appeals = queries.appeals(row.id)
     waiting = [one for one in appeals if one.decided_at is None]
-    shows(max((one.id for one in waiting), default=0))
+    record_version(max((one.id for one in waiting), default=0))
     over = row.state == "hidden" and row.appeal_until is not None and row.appeal_until <= now()
     return render_template(
         "disclosure/redaction.html",
@@ -80,7 +80,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         form=form,
         appeal_form=form if isinstance(form, AppealRedaction) else AppealRedaction(),
         decide_form=form if isinstance(form, DecideRedaction) else DecideRedaction(),
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         sealed=sealed,
         rules=rules,
         part_name=part_name,
@@ -95,15 +95,15 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
 def may_withhold_file(file: File) -> bool:
     """For the link under a photo."""
     there = file.public and not file.is_withheld
-    return there and may(me_or_none(), "redaction.request", file.place_id, file.path)
+    return there and may(get_actor_or_none(), "redaction.request", file.place_id, file.path)
 
 
 @bp.get("/files/<token>/withhold")
 @allow("redaction.request")
 def withhold_file(token: str) -> Any:
     """From a photo to the form of the entry nearest to it."""
-    file = files.openable(token, me())
-    require(may(me(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
+    file = files.openable(token, get_actor())
+    require(may(get_actor(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
     log, index = queries.entry_beside(file)
     return redirect(url_for("notices.withhold_form", log=log, index=index, part=rules.FILE + token))
 
@@ -124,7 +124,7 @@ def withhold(log: str, index: int) -> Any:
     return handle_form(
         form,
         lambda at: actions.request(
-            me(), entry, of_log, form.parts.data, form.ground.data, form.reference.data, at
+            get_actor(), entry, of_log, form.parts.data, form.ground.data, form.reference.data, at
         ),
         lambda refused: _withhold_page(log, index, form, refused),
         lambda made: url_for("notices.redaction", code=made.code),
@@ -156,7 +156,7 @@ def _excerpt(name: str, media: str, body: bytes) -> str:
 
 def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None = None) -> str:
     entry, of_log = queries.entry(log, index)
-    require(may(me(), "redaction.request", entry.place_id, entry.path), NOT_ALLOWED)
+    require(may(get_actor(), "redaction.request", entry.place_id, entry.path), NOT_ALLOWED)
     if form.parts.choices is None:
         _offered(form, entry)
     return render_template(
@@ -165,7 +165,7 @@ def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None
         log=of_log,
         sentence=showing.sentence(entry),
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -180,9 +180,9 @@ def _one(code: str) -> Redaction:
 @allow("redaction.confirm")
 def confirm_redaction(code: str) -> Any:
     """The other office confirms."""
-    with pressed() as at:
+    with begin_form_write() as at:
         case = queries.case(code)
-        actions.confirm(me(), case.redaction, case.log, at)
+        actions.confirm(get_actor(), case.redaction, case.log, at)
     return redirect(url_for("notices.redaction", code=code), 303)
 
 
@@ -190,8 +190,8 @@ def confirm_redaction(code: str) -> Any:
 @allow("redaction.decline")
 def decline_redaction(code: str) -> Any:
     """It stays public."""
-    with pressed() as at:
-        actions.decline(me(), _one(code), at)
+    with begin_form_write() as at:
+        actions.decline(get_actor(), _one(code), at)
     return redirect(url_for("notices.redaction", code=code), 303)
 
 
@@ -202,7 +202,7 @@ def appeal_redaction(code: str) -> Any:
     form = AppealRedaction()
     return handle_form(
         form,
-        lambda at: actions.appeal(me(), _one(code), form.text.data, at),
+        lambda at: actions.appeal(get_actor(), _one(code), form.text.data, at),
         lambda refused: _page(code, form, refused),
         url_for("notices.redaction", code=code),
     )
@@ -212,8 +212,8 @@ def appeal_redaction(code: str) -> Any:
 @allow("redaction.reveal")
 def reveal_redaction(code: str) -> Any:
     """Show what is sealed to somebody who decides an appeal."""
-    with act() as at:
-        actions.reveal(me(), _one(code), at)
+    with begin_write() as at:
+        actions.reveal(get_actor(), _one(code), at)
     return _page(code, sealed=True)
 
 
@@ -227,7 +227,7 @@ def decide_redaction(code: str) -> Any:
         row = _one(code)
         if waiting := queries.open_appeals(row.id):
             require_unchanged(max(one.id for one in waiting))
-        actions.decide_appeal(me(), row, form.upheld.data == "yes", at)
+        actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", at)
 
     return handle_form(
         form,

@@ -44,7 +44,7 @@ def keep(
     db.session.flush()
     entry = queries.entry_of(notice)
     ref = Subject(entry.subject_kind or "", entry.subject_id or 0)
-    journal.write(by, "notice.make_sheet", ref, now, notice=notice.code, size=head.size)
+    journal.write_audit_entry(by, "notice.make_sheet", ref, now, notice=notice.code, size=head.size)
 
 
 def destroy(log_id: int, index: int) -> None:

@@ -20,7 +20,7 @@ from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
 from micro_projects.disclosure.sheets.queries import Signed
 from micro_projects.web.formatting import day, last_minute, moment
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.documents import Data, frame
 from micro_projects.web.pdf.render import unprintable
 
@@ -59,7 +59,7 @@ def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:
 def lacking(posted: Posted) -> list[str]:
     """The characters of a notice's sheet that the fonts lack, to be added by hand."""
     facts = page_queries.facts_of(page_queries.parts(posted.entry))
-    with binding():
+    with force_chinese():
         shown = [showing.title(posted.notice), showing.sentence(posted.entry), _shown(posted.entry, facts)]
     return unprintable(shown)
 

@@ -21,7 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.context import now
 from micro_projects.web.pdf.render import on_one_side, typeset
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
 MOST = 20
@@ -70,7 +70,7 @@ def _made(code: str) -> bool:
         head = sheet_queries.newest_head(posted.notice.log_id, posted.notice.log_index)
         forms = {form: _printed(posted, head, form) for form in FORMS}
         db.session.rollback()
-        with act() as at:
+        with begin_write() as at:
             sheet_actions.keep(CLOCK_ACTOR, posted.notice, forms, head, at, edition)
     except Exception:
         log.exception("no sheet of %s", code)

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 FORMS = ("a4", "a3", "large")
@@ -37,7 +37,7 @@ class NoticeSheet(Base):
 
 
 never_deleted("notice_sheet")
-guard(
+add_check_trigger(
     "notice_sheet_fixed",
     "notice_sheet",
     when="UPDATE",

@@ -11,10 +11,11 @@ from flask_babel import gettext as _
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_table import DEFAULT, PackLine, PackPart
 from micro_projects.disclosure.checking import printed as checking
-from micro_projects.disclosure.facts.view import Block, Shown, Table
+from micro_projects.disclosure.facts.values import FormattedFact
+from micro_projects.disclosure.facts.view import Block, Table
 from micro_projects.kernel.hostnames import readable
 from micro_projects.web.pdf.documents import Data, listing
-from micro_projects.web.pdf.render import drawn_code
+from micro_projects.web.pdf.render import draw_qr_code
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +61,7 @@ def grouped(digest: str) -> str:
 def qr(proof: Proof) -> Data:
     """The square code with what it is for."""
     return {
-        "svg": drawn_code(proof.address),
+        "svg": draw_qr_code(proof.address),
         "alt": str(_("二维码：%(address)s", address=proof.short_address)),
         "caption": str(_("手机扫码，核对本纸")),
         "why": str(
@@ -113,7 +114,7 @@ def table(shown: Table, *, hashes: bool = True) -> Data:
     return listing(shown.title, [shown.columns[n] for n in kept], rows)
 
 
-def _hashes(cells: Iterable[Shown | None]) -> bool:
+def _hashes(cells: Iterable[FormattedFact | None]) -> bool:
     return any(cell is not None and cell.kind == "hash" for cell in cells)
 
 
@@ -140,7 +141,7 @@ def _with(line: PackLine, before: int | None) -> str:
     return str(_("%(now)s（%(year)d年：%(value)s）", now=line.value, year=before, value=line.before))
 
 
-def _text(cell: Shown | None) -> str:
+def _text(cell: FormattedFact | None) -> str:
     return cell.text if cell else ""
 
 

@@ -14,8 +14,8 @@ from micro_projects.disclosure.sheets import queries as sheet_queries
 from micro_projects.disclosure.sheets import rules as sheet_rules
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.concurrency_limit import seat
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.documents import pdf
 from micro_projects.web.pdf.render import typeset
 
@@ -65,7 +65,7 @@ def disclosure_pdf(log: str, index: int) -> Any:
     """One disclosure on paper, under the first signed head that covers it: the same bytes whenever it is asked for."""
     leaf = page_queries.leaf(log, index)
     head = sheet_queries.first_head(leaf.log.id, index)
-    with seat(), binding():
+    with acquire_slot(), force_chinese():
         data = sheet_data.disclosure(leaf, head, current_app.extensions["settings"].base_url)
         made = typeset("disclosure", data, dated=leaf.entry.issued_at)
     return pdf(made, f"{log}-{index}")

@@ -26,11 +26,11 @@ from micro_projects.disclosure.signing.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 KEY_ADDED = N_("公开日志%(log)s启用第%(n)d把签名密钥，公钥指纹%(digits)s；旧密钥暂时并用。")
 KEY_ENDED = N_("公开日志%(log)s停用第%(n)d把签名密钥，它一共签了前%(size)d条。")
@@ -71,8 +71,8 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
     db.session.add(key)
     digits = note.fingerprint(public)
     facts = {"log": log.code, "key": number, "key_line": note.Verifier(log.origin, public).line}
-    _tell("log.key_added", say(KEY_ADDED, log=log.code, n=number, digits=digits), facts, place, now)
-    journal.write(by, "log.rotate", None, now, log=log.code, key=number)
+    _tell("log.key_added", build_message(KEY_ADDED, log=log.code, n=number, digits=digits), facts, place, now)
+    journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, key=number)
     return key
 
 
@@ -87,9 +87,9 @@ def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
     require(not queries.named() or queries.cosigned_size(log.id) > new.from_size, refusals.KEY_NOT_WITNESSED)
     old.until_size, old.until_at = _size(log), now
     facts = {"log": log.code, "key": old.number, "signed_size": old.until_size}
-    said = say(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
+    said = build_message(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
     _tell("log.key_ended", said, facts, place, now)
-    journal.write(by, "log.rotate", None, now, log=log.code, ended=old.number)
+    journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, ended=old.number)
     return old
 
 
@@ -108,8 +108,8 @@ def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
     witness = LogWitness(name=key.name, title=title, public=key.public, named_at=now)
     db.session.add(witness)
     facts = {"witness": key.name, "title": title, "key_line": key.line}
-    _tell("log.witness_named", say(WITNESS_NAMED, title=title, name=key.name), facts, place, now)
-    journal.write(by, "log.witness", None, now, witness=key.name)
+    _tell("log.witness_named", build_message(WITNESS_NAMED, title=title, name=key.name), facts, place, now)
+    journal.write_audit_entry(by, "log.witness", None, now, witness=key.name)
     return witness
 
 
@@ -176,12 +176,14 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
         "lost_first": kept if lost else None,
         "lost_last": signed - 1 if lost else None,
     }
-    said = say(BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": kept} if lost else {}))
+    said = build_message(
+        BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": kept} if lost else {})
+    )
     leaves = queries.leaves(log.id, kept)
     unsigned = {LEAVES: ("application/octet-stream", leaves)} if leaves else None
     disclose("log.begun", said, place_id=place.id, path=place.path, at=now, facts=facts, attachments=unsigned)
     standing.begin(place, now)
-    journal.write(by, "log.succeed", None, now, log=begun.code, predecessor=log.code, why=why)
+    journal.write_audit_entry(by, "log.succeed", None, now, log=begun.code, predecessor=log.code, why=why)
     return begun
 
 
@@ -218,7 +220,7 @@ def _permit_signer(by: Actor) -> None:
 def _next_code(log: Log) -> str:
     """``QH`` is followed by ``QH-2``, and that by ``QH-3``."""
     codes = set(db.session.scalars(select(Log.code)))
-    stem = found(db.session.scalar(select(Log.code).order_by(Log.id).limit(1)), refusals.NO_LOG_YET)
+    stem = require_found(db.session.scalar(select(Log.code).order_by(Log.id).limit(1)), refusals.NO_LOG_YET)
     number = 2
     while f"{stem}-{number}" in codes:
         number += 1
@@ -231,7 +233,7 @@ def _size(log: Log) -> int:
 
 def _district() -> Place:
     query = select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
-    return found(db.session.scalar(query), refusals.NO_LOG_YET)
+    return require_found(db.session.scalar(query), refusals.NO_LOG_YET)
 
 
 def _tell(kind: str, said: Sentence, facts: Mapping[str, Any], place: Place, now: datetime) -> None:

@@ -11,10 +11,10 @@ from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import refusals
 from micro_projects.disclosure.signing.models import LogCheckpoint
-from micro_projects.kernel.refusal import N_, Refusal, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require, require_found
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.web.context import real_now
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 SECONDS = 20
 NO_ANSWER = Refusal(
@@ -25,7 +25,7 @@ NO_ANSWER = Refusal(
 def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
     """Send the head with its proof; keep the cosignatures that come back. How many were new."""
     row = log_queries.signed(code)
-    head = found(row.checkpoint, refusals.NO_LOG_YET)
+    head = require_found(row.checkpoint, refusals.NO_LOG_YET)
     text, _signatures = note.split(head.note)
     known = log_queries.cosigned_size(head.log_id)
     url = address.rstrip("/") + "/add-checkpoint"
@@ -40,7 +40,7 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
             )
             answer = _send(asking, url, head, int(told))
     require(answer.status_code == 200, NO_ANSWER, why=f"{answer.status_code} {answer.text[:200]}")
-    with act() as now:
+    with begin_write() as now:
         return log_actions.cosign(head, text, answer.text.removesuffix("\n").split("\n"), now, real_now())
 
 

@@ -76,7 +76,7 @@ def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
     if left is not None and left.name == name:
         return left
     signer = note.Signer(name, os.urandom(note.KEY_BYTES))
-    atomic_file.keep(_key(folder, code, number), f"{signer.secret_line}\n".encode())
+    atomic_file.write_atomically(_key(folder, code, number), f"{signer.secret_line}\n".encode())
     return signer
 
 
@@ -112,7 +112,7 @@ def destroy(folder: Path, code: str, number: int) -> None:
 
 def keep(folder: Path, code: str, signed: str) -> None:
     """Remember the note signed last; on disk for good when this returns."""
-    atomic_file.keep(_kept(folder, code), signed.encode())
+    atomic_file.write_atomically(_kept(folder, code), signed.encode())
 
 
 def kept(folder: Path, code: str) -> str | None:

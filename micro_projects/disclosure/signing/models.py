@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 ALARMS = ("fork", "shrunk", "key", "memory", "entries")
@@ -101,7 +101,7 @@ for table in ("log_checkpoint", "log_witness", "log_cosignature"):
     append_only(table)
 for table in ("log_key", "log_alarm"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "log_key_fixed",
     "log_key",
     when="UPDATE",
@@ -110,24 +110,26 @@ guard(
         "OR NEW.public <> OLD.public OR NEW.from_size <> OLD.from_size OR NEW.from_at <> OLD.from_at"
     ),
 )
-guard(
+add_check_trigger(
     "log_alarm_fixed",
     "log_alarm",
     when="UPDATE",
     sqlite_if="OLD.over_at IS NOT NULL OR NEW.log_id <> OLD.log_id OR NEW.at <> OLD.at OR NEW.what <> OLD.what",
 )
 # Invariant 10: no head past the log's end, and each larger than all before it.
-guard(
+add_check_trigger(
     "log_checkpoint_within",
     "log_checkpoint",
     when="INSERT",
     sqlite_if="NEW.size > (SELECT size FROM log WHERE id = NEW.log_id)",
 )
-guard(
+add_check_trigger(
     "log_checkpoint_forward",
     "log_checkpoint",
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM log_checkpoint c WHERE c.log_id = NEW.log_id AND c.size >= NEW.size)",
 )
 # A log that was succeeded grows no more.
-guard("log_succeeded", "log", when="UPDATE", sqlite_if="EXISTS (SELECT 1 FROM log l WHERE l.id > OLD.id)")
+add_check_trigger(
+    "log_succeeded", "log", when="UPDATE", sqlite_if="EXISTS (SELECT 1 FROM log l WHERE l.id > OLD.id)"
+)

@@ -21,7 +21,7 @@ from micro_projects.disclosure.signing.models import (
     LogWitness,
 )
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tlog import cosignature, note, tiles
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 
@@ -91,7 +91,7 @@ class Signed(NamedTuple):
 
 def signed(code: str) -> Signed:
     """A log with its newest signed head; refused (404) when there is no such log."""
-    row = found(db.session.execute(_newest().where(Log.code == code)).first(), NO_LOG)
+    row = require_found(db.session.execute(_newest().where(Log.code == code)).first(), NO_LOG)
     return Signed(row[0], row[1])
 
 
@@ -148,7 +148,7 @@ def last_signed(head: Head) -> Checkpoint | None:
 
 def checkpoint(log_id: int, size: int) -> LogCheckpoint:
     """The head signed at exactly that size; refused (404) when none was."""
-    return found(db.session.get(LogCheckpoint, (log_id, size)), NO_CHECKPOINT)
+    return require_found(db.session.get(LogCheckpoint, (log_id, size)), NO_CHECKPOINT)
 
 
 def covering(log_id: int, index: int) -> LogCheckpoint | None:

@@ -27,7 +27,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
 POLL_SECONDS = 0.25
@@ -254,7 +254,7 @@ def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Si
 def _store(head: Head, kept: Kept, ring: Keyring) -> int:
     """Let everybody read it."""
     first = ring.first.verifier.public if ring.first else None
-    with act() as now:
+    with begin_write() as now:
         log_actions.store_head(CLOCK_ACTOR, head.id, kept.checkpoint, kept.signed, first, now)
     return 1
 
@@ -267,7 +267,7 @@ def _raise_alarm(head: Head, refusal: Exception) -> None:
     db.session.rollback()
     if standing is None or standing.what != what:
         log.error("nothing is signed: %s", refusal)
-        with act() as now:
+        with begin_write() as now:
             log_actions.raise_alarm(CLOCK_ACTOR, head.id, what, now)
 
 
@@ -275,5 +275,5 @@ def _end_alarms(head: Head) -> None:
     standing = log_queries.alarm(head.id)
     db.session.rollback()
     if standing is not None:
-        with act() as now:
+        with begin_write() as now:
             log_actions.end_alarms(CLOCK_ACTOR, head.id, now)

@@ -13,10 +13,10 @@ from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing.queries import Head
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.settings import Settings
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def is_own(settings: Settings) -> bool:
@@ -58,7 +58,7 @@ def _after_one_restore(folder: Path, base_url: str) -> Log | None:
 def after_loss(folder: Path, base_url: str) -> Log:
     """The log that goes on from one that nobody can sign any more; refused while its keys are here, or not made yet."""
     with log_keys.alone(folder):
-        head = found(log_queries.head(), refusals.NO_LOG_YET)
+        head = require_found(log_queries.head(), refusals.NO_LOG_YET)
         if signing.has_old_copy(head, folder):
             return _begin(head, "lost_key", log_queries.last_signed(head), base_url, old_copy_in=folder)
         require(not signing.can_sign(head, folder), refusals.KEY_IS_HERE)
@@ -72,7 +72,7 @@ def _begin(
 ) -> Log:
     log = log_queries.by_id(head.id)
     db.session.rollback()
-    with act() as now:
+    with begin_write() as now:
         begun = actions.succeed(CLOCK_ACTOR, log, why, last, urlsplit(base_url).netloc, now)
         if old_copy_in:  # before the commit: a new log would not be signed beside it
             log_keys.forget(old_copy_in, head.code)

@@ -20,9 +20,9 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.tlog import merkle, note, tiles
 from micro_projects.web.access import allow
 from micro_projects.web.context import real_now
-from micro_projects.web.converters import whole
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.request_filters import skip_form_parsing
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 FOR_EVER = "public, max-age=31536000, immutable"
 FRESH = "public, no-cache"
@@ -52,7 +52,7 @@ def cosign(log: str) -> Any:
     row = log_queries.signed(log)
     head = _asked(row)
     text, _signatures = note.split(head.note)
-    with act() as now:
+    with begin_write() as now:
         new = log_actions.cosign(head, text, lines, now, real_now())
     return Response(f"{new}\n", 201 if new else 200, content_type=PLAIN)
 
@@ -149,7 +149,7 @@ def _number(name: str, default: int = -1) -> int:
     typed = request.args.get(name, "")
     if not typed:
         return default
-    return -1 if (number := whole(typed)) is None else number
+    return -1 if (number := parse_integer(typed)) is None else number
 
 
 def _readable(data: bytes, media: str, caching: str) -> Response:

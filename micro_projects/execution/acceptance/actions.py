@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.models import Notice
@@ -21,10 +21,10 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_COSIGN, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ACCEPTED = N_(
     "项目%(code)s“%(title)s”验收合格，%(in_use)s启用，由%(maintainer)s管养。任何人可以在公示期内提出异议。"
@@ -58,12 +58,12 @@ def request_acceptance(
     unverified = sum(m.state != "verified" for m in queries.milestones(contract.id))
     require(unverified == 0, refusals.ACCEPTANCE_EARLY, open=unverified)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    move(project, MACHINE, "request_acceptance", by=by, at=now)
+    apply_transition(project, MACHINE, "request_acceptance", by=by, at=now)
     acceptance = _begin(project, by.id, text, (before_file_id, after_file_id), now)
     _draw_up_list(project, acceptance, now)
-    waiting.meet(project, "request_acceptance", now)
+    waiting.complete_task(project, "request_acceptance", now)
     _ask_to_cosign(project, now)
-    words = say(REQUESTED, code=project.code, title=project.title)
+    words = build_message(REQUESTED, code=project.code, title=project.title)
     disclose(project, "acceptance_requested", words, now, {"number": acceptance.number})
     return acceptance
 
@@ -99,18 +99,20 @@ def _draw_up_list(project: Project, acceptance: Acceptance, now: datetime) -> No
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
     due = places.due_after(now, pack_of(project).inspect_days)
-    waiting.begin(project, "cosign", "supervisor", now, due=due)
-    inbox.send(parties.supervisors(project), say(TO_COSIGN, title=project.title, at=due), url(project), now)
+    waiting.open_task(project, "cosign", "supervisor", now, due=due)
+    inbox.send_notification(
+        parties.supervisors(project), build_message(TO_COSIGN, title=project.title, at=due), url(project), now
+    )
 
 
 def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> Acceptance:
     """The officer confirms what a supervisor co-signed; handed over, in use; on notice (E3)."""
     permit(by, "project.accept", project.place_id, project.path)
-    acceptance = found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
+    acceptance = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     require(acceptance.cosigned_by is not None, refusals.NOT_COSIGNED)
     MACHINE.target(project.state, "accept")
     require(by.id not in (acceptance.cosigned_by, acceptance.requested_by), refusals.OWN_WORK)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     parties.require_going_on(project)
     require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
@@ -123,8 +125,8 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance.signed_on, acceptance.in_use_on = hand_over.signed_on, hand_over.in_use_on
     project.in_use_on = hand_over.in_use_on
     project.retention_until = rules.add_months(hand_over.in_use_on, pack_of(project).retention_months)
-    move(project, MACHINE, "accept", by=by, at=now)
-    waiting.meet(project, "accept", now)
+    apply_transition(project, MACHINE, "accept", by=by, at=now)
+    waiting.complete_task(project, "accept", now)
     _post(by, project, acceptance, now)
     return acceptance
 
@@ -133,7 +135,7 @@ def _post(
     by: Actor, project: Project, acceptance: Acceptance, now: datetime, corrects: Notice | None = None
 ) -> None:
     assert acceptance.in_use_on is not None
-    words = say(
+    words = build_message(
         ACCEPTED,
         code=project.code,
         title=project.title,
@@ -156,15 +158,15 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     """An objection to E3 was upheld: posted again; or what it names is mended; or the whole list again."""
     if not MACHINE.can(project.state, "accept_again") or not is_of_the_last(notice, project):
         return
-    last = found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
-    waiting.meet(project, "settle", now)
+    last = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
+    waiting.complete_task(project, "settle", now)
     if outcome == "fact":
         _post(by, project, last, now, notice)
         return
     take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
     project.in_use_on = None  # `retention_until` stays: it tells that an acceptance fell
     for what in ("reply_account", "answer_account", "decide_account"):
-        waiting.meet(project, what, now)
+        waiting.complete_task(project, what, now)
     photos = (last.before_file_id, last.after_file_id)
     again = _begin(project, last.requested_by, last.text, photos, now, outcome)
     if outcome == "substance":

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
@@ -23,9 +23,9 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_RECTIFY, TO_REINSPECT, url
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 RECTIFY = N_("项目%(code)s“%(title)s”验收有%(count)d项不合格，要整改：%(items)s。")
 RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改，监督员复验合格并会签。")
@@ -94,11 +94,11 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
     permit(by, "project.accept", project.place_id, project.path)
     acceptance = _in_hand(project)
     require(by.id != acceptance.requested_by, refusals.OWN_WORK)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     if acceptance.cosigned_by is not None:
         acceptance.cosigned_by = acceptance.cosigned_at = None
         db.session.flush()
-    waiting.meet(project, "accept", now)
+    waiting.complete_task(project, "accept", now)
     if number:
         item = acceptance_queries.item(acceptance.id, number)
     else:
@@ -125,18 +125,18 @@ def mend(
     item = acceptance_queries.item(_in_hand(project).id, number)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
     _turn(by, project, item, "answered", text, file_id, now)
-    waiting.meet(project, "rectify", now, item.id)
+    waiting.complete_task(project, "rectify", now, item.id)
     due = places.due_after(now, pack_of(project).inspect_days)
-    waiting.begin(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
-    words = say(TO_REINSPECT, title=project.title, item=item.text, at=due)
-    inbox.send(parties.supervisors(project), words, url(project), now)
+    waiting.open_task(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
+    words = build_message(TO_REINSPECT, title=project.title, item=item.text, at=due)
+    inbox.send_notification(parties.supervisors(project), words, url(project), now)
     return item
 
 
 def _in_hand(project: Project) -> Acceptance:
     """The acceptance being gone through."""
     require(project.state in ("acceptance", "rectifying"), refusals.NOT_RUNNING)
-    return found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
+    return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
 
 def _supervised(by: Actor, project: Project) -> Acceptance:
@@ -156,10 +156,10 @@ def _turn(
     seen = kind not in ("failed", "answered") or file_id is not None or not item.pictured
     require(seen, acceptance_rules.PHOTO_NEEDED)
     step = {**acceptance_rules.TICKS, "failed": "fail", "answered": "answer"}[kind]
-    move(item, ITEM, step, by=by, at=now, project=project.id)
+    apply_transition(item, ITEM, step, by=by, at=now, project=project.id)
     db.session.add(CheckTurn(item_id=item.id, kind=kind, text=text, file_id=file_id, by_id=by.id, at=now))
     if kind != "answered":
-        waiting.meet(project, "reinspect", now, item.id)
+        waiting.complete_task(project, "reinspect", now, item.id)
 
 
 def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datetime) -> None:
@@ -169,7 +169,7 @@ def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datet
     require(1 <= days <= most, acceptance_rules.DAYS_OVER, most=most)
     _turn(by, project, item, "failed", fault.text, fault.file_id, now)
     item.due_at = places.due_after(now, days)
-    waiting.begin(project, "rectify", "contractor", now, due=item.due_at, ref_id=item.id, title=item.text)
+    waiting.open_task(project, "rectify", "contractor", now, due=item.due_at, ref_id=item.id, title=item.text)
 
 
 def _go_on(
@@ -180,23 +180,23 @@ def _go_on(
     stands = acceptance_rules.stands([item.state for item in items])
     if stands == "looking":
         return
-    waiting.meet(project, "cosign", now)
+    waiting.complete_task(project, "cosign", now)
     if stands == "open":
         if project.state == "acceptance":
             acceptance.failed_at = acceptance.failed_at or now
-            move(project, MACHINE, "rectify", by=by, at=now)
+            apply_transition(project, MACHINE, "rectify", by=by, at=now)
             failed = [item for item in items if item.state in acceptance_rules.OPEN]
         if failed:
             _disclose_faults(project, acceptance, failed, now)
         return
     acceptance.cosigned_by, acceptance.cosigned_at = by.id, now
     db.session.flush()
-    journal.write(by, "project.cosign", project.ref, now, number=acceptance.number)
+    journal.write_audit_entry(by, "project.cosign", project.ref, now, number=acceptance.number)
     due = places.due_after(now, pack_of(project).accept_days)
-    waiting.begin(project, "accept", "officer", now, due=due)
+    waiting.open_task(project, "accept", "officer", now, due=due)
     if project.state == "rectifying":
-        move(project, MACHINE, "rectified", by=by, at=now)
-        words = say(RECTIFIED, code=project.code, title=project.title)
+        apply_transition(project, MACHINE, "rectified", by=by, at=now)
+        words = build_message(RECTIFIED, code=project.code, title=project.title)
         disclose(project, "rectified", words, now, {"number": acceptance.number})
 
 
@@ -205,9 +205,13 @@ def _disclose_faults(
 ) -> None:
     contract = parties.contract_in_force(project)
     firm = award_queries.firm_person(contract.contractor_id)
-    inbox.send([firm], say(TO_RECTIFY, title=project.title), url(project), now, at_once=True)
+    inbox.send_notification(
+        [firm], build_message(TO_RECTIFY, title=project.title), url(project), now, at_once=True
+    )
     names = [item.text for item in failed]
-    words = say(RECTIFY, code=project.code, title=project.title, count=len(names), items={"names": names})
+    words = build_message(
+        RECTIFY, code=project.code, title=project.title, count=len(names), items={"names": names}
+    )
     faults = acceptance_queries.newest_faults([item.id for item in failed])
     facts = {
         "failed": names,
@@ -215,7 +219,7 @@ def _disclose_faults(
             {
                 "due_at": item.due_at.isoformat() if item.due_at else None,
                 "item": item.text,
-                "reason": said(faults[item.id]),
+                "reason": mark_user_text(faults[item.id]),
             }
             for item in failed
         ],

@@ -15,7 +15,14 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.execution.acceptance import rules
 from micro_projects.execution.acceptance.models import CheckItem
-from micro_projects.web.forms import Form, at_most, chosen, narrow, public, required
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+    to_half_width,
+)
 
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
@@ -59,8 +66,10 @@ def _days(label: Any = None) -> IntegerField:
 class RejectForm(Form):
     """What is wrong, by the officer: of which item."""
 
-    number = SelectField(_l("哪一项"), [chosen()], coerce=int)
-    text = TextAreaField(_l("哪里不合格"), [required(), at_most(500), public], description=_l("会公开。"))
+    number = SelectField(_l("哪一项"), [require_choice()], coerce=int)
+    text = TextAreaField(
+        _l("哪里不合格"), [required(), at_most(500), reject_personal_numbers], description=_l("会公开。")
+    )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     days = _days()
@@ -75,7 +84,9 @@ class FaultForm(RejectForm):
 class MendForm(Form):
     """How it was mended."""
 
-    text = TextAreaField(_l("整改情况"), [required(), at_most(500), public], description=_l("会公开。"))
+    text = TextAreaField(
+        _l("整改情况"), [required(), at_most(500), reject_personal_numbers], description=_l("会公开。")
+    )
     photo = PhotoField(_l("改好后的照片"))
     alt = AltField(of="photo")
 
@@ -85,10 +96,12 @@ class AgainForm(Form):
 
     passed = RadioField(
         _l("复验结果"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice("yes", _l("改好了，合格")), SelectChoice("no", _l("还是不合格"))],
     )
-    text = TextAreaField(_l("说明"), [at_most(500), public], description=_l("还不合格的必须写明，会公开。"))
+    text = TextAreaField(
+        _l("说明"), [at_most(500), reject_personal_numbers], description=_l("还不合格的必须写明，会公开。")
+    )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     days = _days(_l("还不合格的，再给几个工作日"))
@@ -109,7 +122,7 @@ class ImpressionForm(Form):
         _l("代哪位居民发言"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 

@@ -9,7 +9,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.discussion.speaking import fit, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
 from micro_projects.execution.acceptance import queries, rules
 from micro_projects.execution.acceptance.models import Impression, ImpressionAnswer
 from micro_projects.execution.project import waiting
@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 
 def say_impression(
@@ -36,21 +36,21 @@ def say_impression(
     """Anybody on the roll says how it works in use; a worker may enter it for a resident."""
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
-    words = fit(words, rules.LONGEST_IMPRESSION)
+    words = clean_contribution(words, rules.LONGEST_IMPRESSION)
     speaker, pack = speaker_of(by, project, entry), pack_of(project)
-    conduct_actions.may_say(by, project.place_id, project.path, now, pack, speaker=speaker)
+    conduct_actions.enforce_posting_limit(by, project.place_id, project.path, now, pack, speaker=speaker)
     row = Impression(
         project_id=project.id, author_id=speaker, fault=fault, text=words, file_id=file_id, at=now
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.note_said("impression", row.id, speaker, project.place_id, now)
-    journal.write(
+    conduct_actions.register_contribution("impression", row.id, speaker, project.place_id, now)
+    journal.write_audit_entry(
         by, "project.say_impression", project.ref, now, on_behalf_of=other(by, speaker), impression=row.id
     )
     if fault:
         due = places.due_after(now, pack.answer_days)
-        waiting.begin(project, "answer_impression", "worker", now, due=due, ref_id=row.id)
+        waiting.open_task(project, "answer_impression", "worker", now, due=due, ref_id=row.id)
     return row
 
 
@@ -59,9 +59,11 @@ def answer_impression(by: Actor, project: Project, said: Impression, words: str,
     permit(by, "project.answer_impression", project.place_id, project.path)
     require(by.id != said.author_id, rules.OWN_IMPRESSION)
     require(not queries.answered(said.id), rules.ANSWERED)
-    words = fit(words, rules.LONGEST_ANSWER)
+    words = clean_contribution(words, rules.LONGEST_ANSWER)
     db.session.add(ImpressionAnswer(impression_id=said.id, by_id=by.id, text=words, at=now))
     db.session.flush()
-    journal.write(by, "project.answer_impression", project.ref, now, impression=said.id)
-    waiting.meet(project, "answer_impression", now, said.id)
-    inbox.send([said.author_id], say(IMPRESSION_ANSWERED, title=project.title), url(project), now)
+    journal.write_audit_entry(by, "project.answer_impression", project.ref, now, impression=said.id)
+    waiting.complete_task(project, "answer_impression", now, said.id)
+    inbox.send_notification(
+        [said.author_id], build_message(IMPRESSION_ANSWERED, title=project.title), url(project), now
+    )

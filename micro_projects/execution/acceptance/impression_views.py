@@ -15,13 +15,13 @@ from micro_projects.execution.acceptance.forms import AnswerForm, ImpressionForm
 from micro_projects.execution.acceptance.views import acceptance_page
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.answering import answer, keep
+from micro_projects.execution.project.answering import attach_project_file, handle_project_form
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.post("/projects/<code>/impressions")
@@ -33,15 +33,15 @@ def say_impression(code: str) -> Any:
     def do(at: datetime) -> None:
         typed = form.resident.data
         entry = proposals.entry_typed(typed, project.place_id) if typed else None
-        photo = keep(project, form.photo.prepared, form.alt.data or "", at)
-        actions.say_impression(me(), project, form.text.data, form.fault.data, photo, at, entry=entry)
+        photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
+        actions.say_impression(get_actor(), project, form.text.data, form.fault.data, photo, at, entry=entry)
 
     return handle_form(
         form,
         do,
-        lambda refused: acceptance_page(code, form, lines(refused)),
+        lambda refused: acceptance_page(code, form, format_refusal_lines(refused)),
         url_for("projects.acceptance", code=code, _anchor="impressions"),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -51,12 +51,12 @@ def answer_impression(code: str, token: str) -> Any:
     """What the community does about a fault somebody named."""
     project, form = queries.project(code), AnswerForm()
     said = acceptance_queries.impression(project.id, token)
-    hidden = conduct.standing_of({"impression": [said.id]})["impression", said.id].hidden
-    return answer(
+    hidden = conduct.load_moderation_status({"impression": [said.id]})["impression", said.id].hidden
+    return handle_project_form(
         project,
         "project.answer_impression",
         form,
-        lambda at: actions.answer_impression(me(), project, said, form.text.data or "", at),
+        lambda at: actions.answer_impression(get_actor(), project, said, form.text.data or "", at),
         title=_("答复居民说的毛病"),
         lede="" if hidden else _("居民说：%(text)s", text=said.text),
         label=_("答复"),

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, UniqueConstra
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.acceptance.rules import ITEM
@@ -91,7 +91,7 @@ class CheckTurn(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     text_told: Mapped[str] = column_property(
-        telling.told(
+        telling.redact_column(
             text,
             "project",
             telling.through(Acceptance.project_id, telling.through(CheckItem.acceptance_id, item_id)),
@@ -135,10 +135,10 @@ for table in ("acceptance", "check_item"):
     never_deleted(table)
 for table in ("check_turn", "impression", "impression_answer"):
     append_only(table)
-only_steps("check_item", ITEM)
-guard("acceptance_fixed", "acceptance", when="UPDATE", sqlite_if="OLD.confirmed_at IS NOT NULL")
+enforce_transitions("check_item", ITEM)
+add_check_trigger("acceptance_fixed", "acceptance", when="UPDATE", sqlite_if="OLD.confirmed_at IS NOT NULL")
 # X8: nobody signs a list of which an item was not looked at, or is still to be mended.
-guard(
+add_check_trigger(
     "acceptance_looked_at",
     "acceptance",
     when="UPDATE",
@@ -147,7 +147,7 @@ guard(
         "AND i.state NOT IN ('passed','not_applicable'))"
     ),
 )
-guard(
+add_check_trigger(
     "check_item_fixed",
     "check_item",
     when="UPDATE",
@@ -157,7 +157,7 @@ guard(
     ),
 )
 # A fault that can be seen, and its mending, come with a photo.
-guard(
+add_check_trigger(
     "check_turn_pictured",
     "check_turn",
     when="INSERT",
@@ -167,7 +167,7 @@ guard(
     ),
 )
 # Invariant 9: whoever asked for the acceptance, or mended an item, never looks at it.
-guard(
+add_check_trigger(
     "check_turn_apart",
     "check_turn",
     when="INSERT",
@@ -177,7 +177,7 @@ guard(
         "WHERE t.item_id = NEW.item_id AND t.kind = 'answered' AND t.by_id = NEW.by_id))"
     ),
 )
-guard(
+add_check_trigger(
     "impression_heard",
     "impression",
     when="INSERT",
@@ -186,7 +186,7 @@ guard(
         "AND p.state IN ('acceptance','rectifying','accepted'))"
     ),
 )
-guard(
+add_check_trigger(
     "impression_answer_apart",
     "impression_answer",
     when="INSERT",

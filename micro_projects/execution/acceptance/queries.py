@@ -13,8 +13,8 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.queries import Standing
-from micro_projects.deliberation.conduct.rules import Said
+from micro_projects.deliberation.conduct.queries import ModerationStatus
+from micro_projects.deliberation.conduct.rules import ContributionText
 from micro_projects.execution.acceptance.models import (
     Acceptance,
     CheckItem,
@@ -25,7 +25,7 @@ from micro_projects.execution.acceptance.models import (
 from micro_projects.execution.acceptance.rules import OPEN
 from micro_projects.execution.project.refusals import NO_SUCH_PART
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 class Turn(NamedTuple):
@@ -116,7 +116,7 @@ def _turns_of(items: Sequence[int]) -> Executable:
 
 def item(acceptance_id: int, number: int) -> CheckItem:
     """One item of a list; refused (404) when there is none."""
-    return found(db.session.scalar(*_select_item(acceptance_id, number)), NO_SUCH_PART)
+    return require_found(db.session.scalar(*_select_item(acceptance_id, number)), NO_SUCH_PART)
 
 
 @built_once
@@ -147,14 +147,14 @@ class Heard(NamedTuple):
     name: str
     photo: File | None
     answer: ImpressionAnswer | None
-    standing: Standing
+    standing: ModerationStatus
 
 
 def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
     """What residents said, newest first, before an id (0: from the newest): two statements."""
     asked = _impressions(project_id, before, limit, paged=bool(before))
     rows = [(r[0], r[1], r[2], r[3]) for r in db.session.execute(*asked)]
-    standing = conduct.standing_of({"impression": [row[0].id for row in rows]}) if rows else {}
+    standing = conduct.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
     return [Heard(*row, standing["impression", row[0].id]) for row in rows]
 
 
@@ -188,7 +188,7 @@ def impression(project_id: int, token: str) -> Impression:
     """The impression of an address; refused (404) when the project has none such."""
     key = conduct.contributed(token)
     row = db.session.get(Impression, key.said_id) if key is not None and key.kind == "impression" else None
-    return found(row if row is not None and row.project_id == project_id else None, NO_SUCH_PART)
+    return require_found(row if row is not None and row.project_id == project_id else None, NO_SUCH_PART)
 
 
 def answered(impression_id: int) -> bool:
@@ -208,7 +208,7 @@ def photo_only_for() -> ColumnElement[int]:
     return conduct.author_if_hidden("impression", Impression.id, *beside)
 
 
-def said(ids: Sequence[int]) -> dict[int, Said]:
+def said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Impressions as conduct speaks of them (call ``said``): one statement."""
     query = (
         select(Impression, SubjectRow)
@@ -216,6 +216,8 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
         .where(Impression.id.in_(ids))
     )
     return {
-        one.id: Said(one.author_id, one.text, f"/projects/{at.code}/acceptance", at.place_id, at.path)
+        one.id: ContributionText(
+            one.author_id, one.text, f"/projects/{at.code}/acceptance", at.place_id, at.path
+        )
         for one, at in db.session.execute(query)
     }

@@ -28,18 +28,18 @@ from micro_projects.execution.acceptance.forms import (
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import page_queries, parties, queries, refusals
-from micro_projects.execution.project.answering import answer, keep
+from micro_projects.execution.project.answering import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
 @bp.get("/projects/<code>/acceptance")
@@ -51,7 +51,7 @@ def acceptance(code: str) -> Any:
 
 def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = None) -> str:
     """The same, with what was typed and why it was refused."""
-    whole, by = page_queries.whole(code), me_or_none()
+    whole, by = page_queries.load_project_page(code), get_actor_or_none()
     project = whole.project
     rounds = acceptance_queries.rounds(project.id)
     heard = acceptance_queries.impressions(project.id, paging.after_id(), paging.SIZE + 1)
@@ -83,13 +83,13 @@ def request_acceptance(code: str) -> Any:
     project, form = queries.project(code), RequestAcceptance()
 
     def do(at: Any) -> None:
-        before = keep(project, form.before.prepared, form.before_alt.data or "", at)
-        after = keep(project, form.after.prepared, form.after_alt.data or "", at)
+        before = attach_project_file(project, form.before.prepared, form.before_alt.data or "", at)
+        after = attach_project_file(project, form.after.prepared, form.after_alt.data or "", at)
         acceptance_actions.request_acceptance(
-            me(), project, form.text.data or "", at, before_file_id=before, after_file_id=after
+            get_actor(), project, form.text.data or "", at, before_file_id=before, after_file_id=after
         )
 
-    return answer(
+    return handle_project_form(
         project,
         "project.request_acceptance",
         form,
@@ -103,7 +103,7 @@ def request_acceptance(code: str) -> Any:
 
 
 def _newest(project: Project) -> Acceptance:
-    return found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
+    return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
 
 @bp.route("/projects/<code>/acceptance/cosign", methods=["GET", "POST"])
@@ -126,9 +126,9 @@ def cosign(code: str) -> Any:
     def do(at: Any) -> None:
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
-        checking.tick(me(), project, good, at)
+        checking.tick(get_actor(), project, good, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.cosign",
         form,
@@ -151,11 +151,11 @@ def fail_item(code: str, number: int) -> Any:
     project = queries.project(code)
     item = acceptance_queries.item(_newest(project).id, number)
     form = asking_for_photo(FaultForm(), item)
-    return answer(
+    return handle_project_form(
         project,
         "project.cosign",
         form,
-        lambda at: checking.fail(me(), project, number, _fault(project, form, at), at),
+        lambda at: checking.fail(get_actor(), project, number, _fault(project, form, at), at),
         title=_("不合格：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
         lede=_("写明哪里不行，拍一张照片。承接单位改好后，只复验这一项。"),
@@ -166,7 +166,7 @@ def fail_item(code: str, number: int) -> Any:
 
 
 def _fault(project: Project, form: Any, at: Any) -> Fault:
-    photo = keep(project, form.photo.prepared, form.alt.data or "", at)
+    photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
     return Fault(form.text.data or "", photo, form.days.data)
 
 
@@ -177,17 +177,17 @@ def look_again(code: str, number: int) -> Any:
     project, form = queries.project(code), AgainForm()
     item = acceptance_queries.item(_newest(project).id, number)
     turns = acceptance_queries.history(item.id)
-    shows(f"{item.id} {len(turns)}")
+    record_version(f"{item.id} {len(turns)}")
 
     def do(at: Any) -> None:
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _fault(project, form, at)
         if form.passed.data == "yes":
-            checking.pass_again(me(), project, number, fault.text, fault.file_id, at)
+            checking.pass_again(get_actor(), project, number, fault.text, fault.file_id, at)
         else:
-            checking.fail(me(), project, number, fault, at)
+            checking.fail(get_actor(), project, number, fault, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.cosign",
         form,
@@ -208,15 +208,15 @@ def look_again(code: str, number: int) -> Any:
 def mend_item(code: str, number: int) -> Any:
     """The contractor shows it mended."""
     project = queries.project(code)
-    parties.require_contractor(me(), project)
+    parties.require_contractor(get_actor(), project)
     item = acceptance_queries.item(_newest(project).id, number)
     form = asking_for_photo(MendForm(), item)
 
     def do(at: Any) -> None:
-        photo = keep(project, form.photo.prepared, form.alt.data or "", at)
-        checking.mend(me(), project, number, form.text.data or "", photo, at)
+        photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
+        checking.mend(get_actor(), project, number, form.text.data or "", photo, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.mend_item",
         form,
@@ -248,9 +248,9 @@ def accept(code: str) -> Any:
         hand_over = HandOver(
             form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data
         )
-        acceptance_actions.accept(me(), project, hand_over, at)
+        acceptance_actions.accept(get_actor(), project, hand_over, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.accept",
         form,
@@ -271,11 +271,11 @@ def reject(code: str) -> Any:
     items = queries.check_items(_newest(project).id)
     form.number.choices = [SelectChoice(one.number, _(one.text)) for one in items]
     form.number.choices.append(SelectChoice(0, _("清单以外的问题")))
-    return answer(
+    return handle_project_form(
         project,
         "project.accept",
         form,
-        lambda at: checking.reject(me(), project, form.number.data, _fault(project, form, at), at),
+        lambda at: checking.reject(get_actor(), project, form.number.data, _fault(project, form, at), at),
         title=_("退回整改"),
         states=("acceptance", "rectifying"),
         lede=_("选出不合格的一项，写明要改什么，会公开。承接单位改好后由监督员复验。"),

@@ -12,26 +12,26 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 
 
-def mine(code: str, name: str) -> Place:
+def get_permitted_place(code: str, name: str) -> Place:
     """The place, when somebody may do this act there; refused otherwise."""
     place = places.place(code)
-    require(may(me(), name, place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), name, place.id, place.path), NOT_ALLOWED)
     return place
 
 
-def answer(
+def handle_bank_form(
     template: str, form: Form, do: Callable[[datetime], Any], then: Callable[[], str], **context: Any
 ) -> Any:
     """GET shows the form, POST does the act and goes on (303). `then` is asked for the address afterwards."""
     return handle_form(
         form,
         do,
-        lambda refused: render_template(template, form=form, extra=lines(refused), **context),
+        lambda refused: render_template(template, form=form, extra=format_refusal_lines(refused), **context),
         lambda _: then(),
     )

@@ -12,7 +12,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
-from micro_projects.db.expressions import fixed, in_or_below, starts_with
+from micro_projects.db.expressions import in_or_below, inline_literal, starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.accounts.queries import counts, last_entered, working
 from micro_projects.execution.bank.models import (
@@ -84,13 +84,13 @@ def _to_check(actor: Actor) -> Executable:
             own | found_tied(actor.id),
         )
         .join(Contractor, Contractor.id == PayeeAccount.contractor_id)
-        .where(PayeeAccount.state == fixed("entered"), PayeeAccount.contractor_id.in_(works))
+        .where(PayeeAccount.state == inline_literal("entered"), PayeeAccount.contractor_id.in_(works))
     )
     others = (
         select(Pledge.name, SubjectRow.code, Pledge.number, *account, own)
         .join(Pledge, Pledge.id == PayeeAccount.pledge_id)
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
-        .where(PayeeAccount.state == fixed("entered"), in_places(actor))
+        .where(PayeeAccount.state == inline_literal("entered"), in_places(actor))
     )
     return union_all(firms, others).order_by("entered_at").limit(MOST)
 

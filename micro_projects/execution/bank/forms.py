@@ -24,10 +24,10 @@ from micro_projects.web.forms import (
     Form,
     MoneyField,
     at_most,
-    chosen,
-    narrow,
     pasted_rows,
+    require_choice,
     required,
+    to_half_width,
 )
 
 _PERMIT = _l("照银行开户许可证填写，要写到支行。")
@@ -54,7 +54,7 @@ class CalledBack(Form):
         _l("拨打的电话"),
         [required(), at_most(30)],
         description=_l("拨以前就知道的号码，不要拨对方刚刚给的号码。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_HEARD)
 
@@ -131,7 +131,9 @@ class ExplainTogether(Form):
 
     lines = _several(_l("哪几笔"))
     ground = RadioField(
-        _l("它们是什么"), [chosen()], choices=[SelectChoice(one, _l(words)) for one, words in GROUNDS.items()]
+        _l("它们是什么"),
+        [require_choice()],
+        choices=[SelectChoice(one, _l(words)) for one, words in GROUNDS.items()],
     )
     reason = TextAreaField(
         _l("依据是什么"),
@@ -148,7 +150,7 @@ class ExplainTogether(Form):
 class Settle(Form):
     """What a line of the bank is."""
 
-    what = RadioField(_l("这笔流水是什么"), [chosen()])
+    what = RadioField(_l("这笔流水是什么"), [require_choice()])
     reason = TextAreaField(
         _l("依据是什么"),
         [required(), at_most(500)],

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
 from micro_projects.db.indexes import index_of_given
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.execution.bank.rules import ORDER, PAYEE_ACCOUNT
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankRule, BankStatement
 from micro_projects.execution.funds.strikes.models import unstruck
@@ -146,12 +146,12 @@ class PaymentReceipt(Base):
     at: Mapped[datetime]
 
 
-only_steps("payee_account", PAYEE_ACCOUNT)
-only_steps("payment_order", ORDER)
+enforce_transitions("payee_account", PAYEE_ACCOUNT)
+enforce_transitions("payment_order", ORDER)
 for table in ("payee_account", "paying_account", "payment_order", "ordered_payment"):
     never_deleted(table)
 append_only("payment_receipt")
-guard(
+add_check_trigger(
     "payee_account_fixed",
     "payee_account",
     when="UPDATE",
@@ -163,7 +163,7 @@ guard(
         "OR (OLD.checked_by IS NOT NULL AND (NEW.checked_by <> OLD.checked_by OR NEW.called <> OLD.called))"
     ),
 )
-guard(
+add_check_trigger(
     "paying_account_fixed",
     "paying_account",
     when="UPDATE",
@@ -173,7 +173,7 @@ guard(
     ),
 )
 # X7: only what the ledger paid out and did not take back goes to the bank, to the fen, to the firm's confirmed account.
-guard(
+add_check_trigger(
     "ordered_payment_owed",
     "ordered_payment",
     when="INSERT",
@@ -191,7 +191,7 @@ guard(
     ),
 )
 # What goes back to a contributor goes to the account confirmed for that contribution, as much as the ledger gave back.
-guard(
+add_check_trigger(
     "ordered_refund_owed",
     "ordered_payment",
     when="INSERT",
@@ -206,7 +206,7 @@ guard(
         "WHERE m.id = NEW.refund_id AND f.state IN ('frozen', 'thaw_asked')))"
     ),
 )
-guard(
+add_check_trigger(
     "ordered_payment_fixed",
     "ordered_payment",
     when="UPDATE",
@@ -220,7 +220,7 @@ guard(
     ),
 )
 
-guard(
+add_check_trigger(
     "payment_receipt_shown",
     "payment_receipt",
     when="INSERT",

@@ -14,8 +14,8 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
-from micro_projects.db.expressions import fixed, in_or_below, starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.expressions import in_or_below, inline_literal, starts_with
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.accounts.queries import usable, working
 from micro_projects.execution.bank.models import (
     BankMatch,
@@ -31,13 +31,13 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 PAID_OUT = ("pay", "release_retention")
 """The ledger's acts that send money to a firm."""
@@ -68,10 +68,10 @@ def last_called(contractor_id: int) -> str:
 
 def is_used_elsewhere(account: PayeeAccount) -> bool:
     """Whether another firm's confirmed account has the same number."""
-    other = another(PayeeAccount, "other")
+    other = get_alias(PayeeAccount, "other")
     query = select(other.id).where(
         other.number_index == account.number_index,
-        other.state == fixed("confirmed"),
+        other.state == inline_literal("confirmed"),
         other.contractor_id != account.contractor_id,
     )
     return db.session.scalar(query.limit(1)) is not None
@@ -94,7 +94,7 @@ def served(credit_code: str, by: Actor) -> Served:
         .where(Contractor.credit_code == credit_code)
         .limit(1)
     )
-    return Served(*found(db.session.execute(query).first(), NO_SUCH))
+    return Served(*require_found(db.session.execute(query).first(), NO_SUCH))
 
 
 def in_places(by: Actor) -> ColumnElement[bool]:
@@ -127,7 +127,7 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
     query = (
         select(PayingAccount, Place.code, Place.name)
         .join(Place, Place.id == PayingAccount.place_id)
-        .where(PayingAccount.path.in_(people.above(path)), PayingAccount.closed_at.is_(None))
+        .where(PayingAccount.path.in_(people.list_ancestor_paths(path)), PayingAccount.closed_at.is_(None))
         .order_by(func.length(PayingAccount.path).desc())
         .limit(1)
     )
@@ -138,7 +138,7 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
 def overlapping(place: Place) -> str | None:
     """The name of another place whose account pays for this one, or for a part of it."""
     near = or_(
-        PayingAccount.path.in_(people.above(place.path)),
+        PayingAccount.path.in_(people.list_ancestor_paths(place.path)),
         PayingAccount.path.startswith(place.path, autoescape=True),
     )
     query = (
@@ -194,7 +194,9 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
     left = select(PaymentRequest.id).where(*only, ~exists().where(ordered))  # these first, not the ledger
     reversed_ = exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id)
-    changes = exists().where(waiting.contractor_id == Contractor.id, waiting.state == fixed("entered"))
+    changes = exists().where(
+        waiting.contractor_id == Contractor.id, waiting.state == inline_literal("entered")
+    )
     return (
         select(
             PaymentRequest.id,
@@ -226,7 +228,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
     """What the ledger gave back to contributors, in the columns of `left_to_order`."""
     account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
-    changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == fixed("entered"))
+    changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == inline_literal("entered"))
     went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", ~ordered).correlate(None)
     return (
         select(
@@ -250,7 +252,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(account, (account.pledge_id == Pledge.id) & usable(account, Pledge.name))
-        .where(PledgeMove.id.in_(went_back), ~SHOWN, stands())  # begun with these, not the ledger
+        .where(PledgeMove.id.in_(went_back), ~SHOWN, is_not_reversed())  # begun with these, not the ledger
         .order_by(PledgeMove.id)
     )
 
@@ -301,7 +303,7 @@ def orders(place_id: int, before: int = 0, limit: int = 31) -> Sequence[tuple[Pa
 def order(place_id: int, number: int) -> PaymentOrder:
     """One order; refused (404) when there is none."""
     query = select(PaymentOrder).where(PaymentOrder.place_id == place_id, PaymentOrder.number == number)
-    return found(db.session.scalar(query), NO_SUCH)
+    return require_found(db.session.scalar(query), NO_SUCH)
 
 
 class InOrder(NamedTuple):

@@ -21,7 +21,9 @@ def classify_grant(by: Actor, cycle: Cycle, top_up: TopUp | None, codes: Codes, 
     """Of the money that came in; payments that have no codes of their own take the year's."""
     permit(by, "project.classify", cycle.place_id, cycle.path)
     _keep(by, cycle.id, codes, now, top_up_id=top_up.id if top_up else None)
-    journal.write(by, "project.classify", cycle.ref, now, top_up=top_up.number if top_up else None)
+    journal.write_audit_entry(
+        by, "project.classify", cycle.ref, now, top_up=top_up.number if top_up else None
+    )
 
 
 def classify_payment(
@@ -31,7 +33,7 @@ def classify_payment(
     permit(by, "project.classify", project.place_id, project.path)
     assert project.cycle_id is not None
     _keep(by, project.cycle_id, codes, now, payment_id=request.id)
-    journal.write(by, "project.classify", project.ref, now, number=request.number)
+    journal.write_audit_entry(by, "project.classify", project.ref, now, number=request.number)
 
 
 def keep_shown(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:

@@ -9,7 +9,7 @@ from sqlalchemy import Select, and_, case, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
 from micro_projects.execution.funds.models import LedgerAccount, TopUp
@@ -71,7 +71,7 @@ def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
 def _select_of_payment(
     cycle_id: int | None, kind: str, request_id: int, *, released: bool
 ) -> Select[*tuple[Any, ...]]:
-    other, paid = another(Project, "other"), another(PaymentRequest, "paid")
+    other, paid = get_alias(Project, "other"), get_alias(PaymentRequest, "paid")
     rank = case((BudgetCode.payment_id == request_id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
     alike = false() if released else other.kind == kind
     query = (

@@ -15,11 +15,11 @@ from micro_projects.execution.budget import actions, queries
 from micro_projects.execution.budget.forms import Classify
 from micro_projects.execution.funds.top_ups import queries as top_ups
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project.answering import handle_project_form
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -29,7 +29,7 @@ from micro_projects.web.form_handling import handle_form
 def classify_grant(place: str, year: int, number: int | None = None) -> Any:
     """The codes of a year's grant, or of a further one."""
     community, cycle = places.place(place), cycles.cycle(place, year)
-    require(may(me(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
     top_up = top_ups.one(cycle.id, number) if number else None
     known = queries.of_grant(cycle.id, top_up.id if top_up else None)
     usual = known or queries.suggested(cycle)
@@ -37,7 +37,7 @@ def classify_grant(place: str, year: int, number: int | None = None) -> Any:
     back = url_for("bank.vouchers", place=place)
     return handle_form(
         form,
-        lambda now: actions.classify_grant(me(), cycle, top_up, form.codes(), now),
+        lambda now: actions.classify_grant(get_actor(), cycle, top_up, form.codes(), now),
         lambda refused: render_template(
             "execution/budget/classify_grant.html",
             place=community,
@@ -46,7 +46,7 @@ def classify_grant(place: str, year: int, number: int | None = None) -> Any:
             form=form,
             is_guess=usual is not None and known is None,
             back=back,
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
         ),
         back,
     )
@@ -60,11 +60,11 @@ def classify_payment(code: str, number: int) -> Any:
     request = projects.payment(project.id, number)
     known = queries.of_payment(project, request)
     form = Classify(data=asdict(known.codes) if known else {})
-    return answer(
+    return handle_project_form(
         project,
         "project.classify",
         form,
-        lambda at: actions.classify_payment(me(), project, request, form.codes(), at),
+        lambda at: actions.classify_payment(get_actor(), project, request, form.codes(), at),
         title=_("第%(n)d号请款的预算科目", n=number),
         lede=_("只改这一笔；同一年同类项目以后的付款，先按最近一笔填好，由您核对。"),
         label=_("保存"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
@@ -27,9 +27,9 @@ from micro_projects.execution.project.waiting import end_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SIGNED = N_(
     "项目%(code)s“%(title)s”签订合同：%(firm)s承接，金额%(amount)s，%(ends)s前完工，分%(count)d个节点。"
@@ -40,20 +40,20 @@ SIGNED = N_(
 def award_stands(project: Project, now: datetime) -> None:
     """E1 let go: the contract is awaited, anew where an earlier release went on waiting through a correction."""
     days = pack_of(project).contract_days
-    waiting.meet(project, "contract", now)
-    waiting.begin(project, "contract", "officer", now, due=places.due_after(now, days))
+    waiting.complete_task(project, "contract", now)
+    waiting.open_task(project, "contract", "officer", now, due=places.due_after(now, days))
     award = award_queries.award(project.id)
     if award is not None:
         firm = award_queries.firm_person(award.contractor_id)
-        inbox.send([firm], say(CONTRACT_READY, title=project.title), url(project), now)
+        inbox.send_notification([firm], build_message(CONTRACT_READY, title=project.title), url(project), now)
 
 
 def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], now: datetime) -> Contract:
     """Sign: at most what was awarded, milestones that make one whole, a plan within the contract."""
     permit(by, "project.contract", project.place_id, project.path)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
-    award, pack = found(award_queries.award(project.id), refusals.NO_AWARD), pack_of(project)
+    award, pack = require_found(award_queries.award(project.id), refusals.NO_AWARD), pack_of(project)
     parties.require_going_on(project)
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
@@ -78,15 +78,15 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     db.session.add(signed)
     db.session.flush()
     _add_milestones(project, signed, parts, now)
-    move(project, MACHINE, "contract", by=by, at=now, contract=signed.id, fen=terms.amount.fen)
-    waiting.meet(project, "contract", now)
-    waiting.begin(project, "start", "worker", now, due=end_of(terms.starts_on))
-    waiting.begin(project, "request_acceptance", "contractor", now, due=end_of(terms.ends_on))
+    apply_transition(project, MACHINE, "contract", by=by, at=now, contract=signed.id, fen=terms.amount.fen)
+    waiting.complete_task(project, "contract", now)
+    waiting.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
+    waiting.open_task(project, "request_acceptance", "contractor", now, due=end_of(terms.ends_on))
     _disclose(by, project, signed, parts, now)
     if signed.advance:
-        words = say(MAY_ASK_ADVANCE, title=project.title, amount=signed.advance)
+        words = build_message(MAY_ASK_ADVANCE, title=project.title, amount=signed.advance)
         firm = award_queries.firm_person(signed.contractor_id)
-        inbox.send([firm], words, f"{url(project)}/payments/new", now)
+        inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
     return signed
 
 
@@ -138,7 +138,7 @@ def _add_milestones(project: Project, signed: Contract, parts: Sequence[Part], n
         )
         db.session.add(milestone)
         db.session.flush()
-        waiting.begin(
+        waiting.open_task(
             project,
             "deliver",
             "contractor",
@@ -151,7 +151,7 @@ def _add_milestones(project: Project, signed: Contract, parts: Sequence[Part], n
 
 def _disclose(by: Actor, project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
     firm = db.session.get_one(Contractor, signed.contractor_id)
-    words = say(
+    words = build_message(
         SIGNED,
         code=project.code,
         title=project.title,

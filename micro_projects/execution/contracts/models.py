@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import VARIATION
 from micro_projects.extensions import Base
@@ -94,7 +94,9 @@ class Variation(HasState, Base):
     """The officer's words; of one that lapsed, a key of `machine.LAPSES`."""
     effective_at: Mapped[datetime | None]
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "project.variation_proposed", "text", at=proposed_at)
+        telling.redact_column(
+            reason, "project", project_id, "project.variation_proposed", "text", at=proposed_at
+        )
     )
 
     @property
@@ -104,7 +106,7 @@ class Variation(HasState, Base):
 
 
 never_deleted("contract")
-guard(
+add_check_trigger(
     "contract_fixed",
     "contract",
     when="UPDATE",
@@ -116,7 +118,7 @@ guard(
     ),
 )
 # X4: a contract costs no more than was awarded.
-guard(
+add_check_trigger(
     "contract_awarded",
     "contract",
     when="INSERT",
@@ -125,9 +127,9 @@ guard(
         "AND a.contractor_id = NEW.contractor_id AND a.cancelled_at IS NULL AND a.amount >= NEW.amount)"
     ),
 )
-only_steps("variation", VARIATION)
+enforce_transitions("variation", VARIATION)
 never_deleted("variation")
-guard(
+add_check_trigger(
     "variation_fixed",
     "variation",
     when="UPDATE",
@@ -137,7 +139,7 @@ guard(
     ),
 )
 # X6: what passes the threshold never takes effect without the council and E6.
-guard(
+add_check_trigger(
     "variation_council",
     "variation",
     when="UPDATE",

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.settlement.models import reason_withheld
 from micro_projects.extensions import Base
@@ -40,12 +40,12 @@ class Pause(Base):
     days: Mapped[int | None]
     """By how many days everything not done yet is due later."""
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "project.suspend", "facts", at=at)
+        telling.redact_column(reason, "project", project_id, "project.suspend", "facts", at=at)
     )
     resumed_reason_told: Mapped[str | None] = column_property(
         case(
             (reason_withheld(resumed_reason, project_id), telling.WITHHELD),
-            else_=telling.told(
+            else_=telling.redact_column(
                 resumed_reason, "project", project_id, "project.resume", "facts", at=resumed_at
             ),
         ),
@@ -54,7 +54,7 @@ class Pause(Base):
 
 
 never_deleted("project_pause")
-guard(
+add_check_trigger(
     "project_pause_fixed",
     "project_pause",
     when="UPDATE",
@@ -65,14 +65,14 @@ guard(
 )
 # X5: a project stands still only with its reason and its expected end, and goes on only when that is closed.
 _LASTS = "EXISTS (SELECT 1 FROM project_pause s WHERE s.project_id = NEW.id AND s.resumed_at IS NULL)"
-guard(
+add_check_trigger(
     "project_suspended_because",
     "project",
     when="UPDATE",
     columns="state",
     sqlite_if=f"OLD.state = 'executing' AND NEW.state = 'suspended' AND NOT {_LASTS}",
 )
-guard(
+add_check_trigger(
     "project_resumed_because",
     "project",
     when="UPDATE",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.deliberation.council.motions.queries import decided_in_office
 from micro_projects.disclosure.log.models import Notice
@@ -26,9 +26,9 @@ from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 PROPOSED = N_(
     "项目%(code)s“%(title)s”提出第%(number)d号变更：金额变化%(amount)s，工期变化%(days)d天。理由：%(reason)s"
@@ -102,10 +102,10 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     db.session.add(variation)
     db.session.flush()
     number, fen = variation.number, variation.amount.fen
-    journal.write(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
+    journal.write_audit_entry(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
     what, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
-    waiting.begin(project, what, holder, now)
-    words = say(PROPOSED, **_known(project, variation), reason=variation.reason)
+    waiting.open_task(project, what, holder, now)
+    words = build_message(PROPOSED, **_known(project, variation), reason=variation.reason)
     disclose(project, "variation_proposed", words, now, _facts(variation))
     return variation
 
@@ -170,11 +170,11 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
     """The council's motion on the open variation was declared; of a project terminated meanwhile it changes nothing."""
     if project.state == "terminated":
         return
-    variation = found(queries.open_variation(project.id), refusals.NO_VARIATION)
-    move(variation, VARIATION, "carry" if carried else "lose", by=by, at=now, project=project.id)
-    waiting.meet(project, "vary_council", now)
+    variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
+    apply_transition(variation, VARIATION, "carry" if carried else "lose", by=by, at=now, project=project.id)
+    waiting.complete_task(project, "vary_council", now)
     if carried:
-        waiting.begin(project, "vary_officer", "officer", now)
+        waiting.open_task(project, "vary_officer", "officer", now)
     else:
         _ended(project, variation, now)
 
@@ -182,29 +182,29 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
 def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     """The officer confirms: a small one takes effect, a moved one goes on notice (E6)."""
     permit(by, "project.decide_variation", project.place_id, project.path)
-    variation = found(queries.open_variation(project.id), refusals.NO_VARIATION)
+    variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     require(by.id != variation.proposed_by, refusals.OWN_WORK)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     _require_decided(project, variation)
     if refused := obstacle(project, variation):
         raise refused
     variation.decided_by = by.id
-    waiting.meet(project, "vary_officer", now)
+    waiting.complete_task(project, "vary_officer", now)
     if variation.council:
-        move(variation, VARIATION, "post", by=by, at=now, project=project.id)
+        apply_transition(variation, VARIATION, "post", by=by, at=now, project=project.id)
         words = _noticed(project, variation)
         notice_actions.post_notice(
             by, "E6", project.subject, [project.ref], words, now, facts=_facts(variation)
         )
     else:
         variation.effective_at = now
-        move(variation, VARIATION, "confirm", by=by, at=now, project=project.id)
+        apply_transition(variation, VARIATION, "confirm", by=by, at=now, project=project.id)
         _take_effect(by, project, variation, now)
 
 
 def _noticed(project: Project, variation: Variation) -> Sentence:
     by_office = decided_in_office("project.vary", [project.id], variation.proposed_at)
-    return say(
+    return build_message(
         NOTICED_BY_OFFICE if by_office else NOTICED,
         **_known(project, variation),
         reason=variation.reason_told,
@@ -223,13 +223,13 @@ def _require_decided(project: Project, variation: Variation) -> None:
 def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """The officer does not confirm, with a reason."""
     permit(by, "project.decide_variation", project.place_id, project.path)
-    variation = found(queries.open_variation(project.id), refusals.NO_VARIATION)
-    parties.require_apart(by, project)
+    variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
+    parties.require_no_conflict_of_interest(by, project)
     _require_decided(project, variation)
     require(reason.strip(), refusals.REASON_NEEDED)
     variation.decided_by, variation.decided_reason = by.id, reason
-    move(variation, VARIATION, "refuse", by=by, at=now, project=project.id)
-    waiting.meet(project, "vary_officer", now)
+    apply_transition(variation, VARIATION, "refuse", by=by, at=now, project=project.id)
+    waiting.complete_task(project, "vary_officer", now)
     _ended(project, variation, now)
 
 
@@ -244,7 +244,7 @@ def variation_stands(project: Project, by: Actor, now: datetime) -> None:
         lapse(by, project, variation, refused.refusal.code, now)
         return
     variation.effective_at = now
-    move(variation, VARIATION, "take_effect", by=by, at=now, project=project.id)
+    apply_transition(variation, VARIATION, "take_effect", by=by, at=now, project=project.id)
     _take_effect(by, project, variation, now)
 
 
@@ -256,37 +256,39 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
     if outcome == "fact":
         post(by, "E6", project, _noticed(project, variation), _facts(variation), now, notice)
         return
-    move(variation, VARIATION, "void", by=by, at=now, project=project.id, outcome=outcome)
+    apply_transition(variation, VARIATION, "void", by=by, at=now, project=project.id, outcome=outcome)
     _ended(project, variation, now)
 
 
 def lapse(by: Actor, project: Project, variation: Variation, why: str, now: datetime) -> None:
     """It ends in public with the reason, a key of `LAPSES`; whoever proposed, confirmed or works by it is told."""
     variation.decided_reason = why
-    move(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
-    known = {"title": project.title, "number": variation.number, "why": say(LAPSES[why])}
+    apply_transition(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
+    known = {"title": project.title, "number": variation.number, "why": build_message(LAPSES[why])}
     told = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
-    inbox.send(told, say(NOT_POSSIBLE, **known), f"{url(project)}/plan", now)
-    words = say(LAPSED, code=project.code, **known)
+    inbox.send_notification(told, build_message(NOT_POSSIBLE, **known), f"{url(project)}/plan", now)
+    words = build_message(LAPSED, code=project.code, **known)
     disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
 
 
 def _ended(project: Project, variation: Variation, now: datetime) -> None:
     known = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
-    words = say(REFUSED, **known, reason=reason) if reason else say(ENDED, **known)
+    words = build_message(REFUSED, **known, reason=reason) if reason else build_message(ENDED, **known)
     _tell(project, variation, NOT_VARIED, now)
     disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
 
 
 def _tell(project: Project, variation: Variation, letter: str, now: datetime) -> None:
     """Whoever proposed it, and the firm that works by it, hear what became of it."""
-    words = say(letter, title=project.title, number=variation.number)
-    inbox.send(parties.with_firm(project, variation.proposed_by), words, f"{url(project)}/plan", now)
+    words = build_message(letter, title=project.title, number=variation.number)
+    inbox.send_notification(
+        parties.with_firm(project, variation.proposed_by), words, f"{url(project)}/plan", now
+    )
 
 
 def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
-    words = say(EFFECTIVE, **_known(project, variation))
+    words = build_message(EFFECTIVE, **_known(project, variation))
     _tell(project, variation, VARIED, now)
     if variation.milestone_id is None:
         _rescope(project, variation, now)

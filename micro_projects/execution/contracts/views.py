@@ -17,13 +17,13 @@ from micro_projects.execution.contracts.form import ContractForm
 from micro_projects.execution.contracts.queries import Basis
 from micro_projects.execution.project import actions, parties, queries, refusals
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project.answering import handle_project_form
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.refusal import found, require
-from micro_projects.proposals.proposal.withheld import told_text
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import between
 from micro_projects.web.pdf import documents
@@ -43,11 +43,11 @@ def contract(code: str) -> Any:
         between(form.signed_on, basis.award.at, now())
         between(form.starts_on, basis.award.at, now() + FARTHEST)
         between(form.ends_on, basis.award.at, now() + FARTHEST)
-    return answer(
+    return handle_project_form(
         project,
         "project.contract",
         form,
-        lambda at: contract_actions.contract(me(), project, form.terms(), form.parts(), at),
+        lambda at: contract_actions.contract(get_actor(), project, form.terms(), form.parts(), at),
         title=_("签订合同"),
         step="contract",
         template="execution/contract.html",
@@ -71,17 +71,20 @@ def _form(project: Project, basis: Basis | None) -> ContractForm:
 def contract_text(code: str) -> Any:
     """What was typed as a contract on paper, to be signed; nothing is kept."""
     project = queries.project(code)
-    require(may(me(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
-    parties.require_apart(me(), project)
-    basis = found(contract_queries.basis(project), refusals.NO_AWARD)
+    require(may(get_actor(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
+    parties.require_no_conflict_of_interest(get_actor(), project)
+    basis = require_found(contract_queries.basis(project), refusals.NO_AWARD)
     form = _form(project, basis)
     parties.require_going_on(project)
     contract_actions.require_may_sign(basis.award, now())
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
-    office, wish = contract_queries.office(project), told_text(basis.resolved).wish if basis.resolved else ""
+    office, wish = (
+        contract_queries.office(project),
+        redact_version(basis.resolved).wish if basis.resolved else "",
+    )
     typed = (form.terms(), form.parts(), pack_of(project), now())
-    return documents.printed(
+    return documents.send_pdf(
         lambda: contract_printing.text(project, office, basis.firm, wish, *typed), f"{code}-draft"
     )
 
@@ -91,11 +94,11 @@ def contract_text(code: str) -> Any:
 def start(code: str) -> Any:
     """Work begins."""
     project, form = queries.project(code), Confirm()
-    return answer(
+    return handle_project_form(
         project,
         "project.start",
         form,
-        lambda at: actions.start(me(), project, at),
+        lambda at: actions.start(get_actor(), project, at),
         title=_("登记开工"),
         step="start",
         lede=_("确认承接单位已进场。登记后会公开。"),
@@ -108,11 +111,13 @@ def start(code: str) -> Any:
 def suspend(code: str) -> Any:
     """Stop the work."""
     project, form = queries.project(code), Suspend()
-    return answer(
+    return handle_project_form(
         project,
         "project.suspend",
         form,
-        lambda at: pause_actions.suspend(me(), project, form.reason.data or "", form.until_on.data, at),
+        lambda at: pause_actions.suspend(
+            get_actor(), project, form.reason.data or "", form.until_on.data, at
+        ),
         title=_("暂停实施"),
         step="suspend",
         lede=_("暂停期间不催承接单位；恢复以后，没做完的各项期限按停工的天数顺延。"),
@@ -125,11 +130,11 @@ def suspend(code: str) -> Any:
 def resume(code: str) -> Any:
     """Go on."""
     project, form = queries.project(code), Reason()
-    return answer(
+    return handle_project_form(
         project,
         "project.resume",
         form,
-        lambda at: pause_actions.resume(me(), project, form.reason.data or "", at),
+        lambda at: pause_actions.resume(get_actor(), project, form.reason.data or "", at),
         title=_("恢复实施"),
         step="resume",
         lede=_("恢复后承接单位可以继续提交节点。"),

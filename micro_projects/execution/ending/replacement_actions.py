@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.execution.contracts import pause_actions
@@ -32,9 +32,9 @@ from micro_projects.execution.settlement.claims import kept_under_contract, owed
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PROPOSED = N_("项目%(code)s“%(title)s”提请更换承接单位，理由：%(reason)s")
 KEPT = N_("项目%(code)s“%(title)s”不更换承接单位，合同继续，理由：%(reason)s")
@@ -48,8 +48,8 @@ def propose_replacement(by: Actor, project: Project, reason: str, fault: str, no
     contract = parties.contract_in_force(project)
     made = hear_firm(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE_FIRST, only_contract=True)
     due = places.due_after(made.hear_until or now, pack_of(project).vary_days)
-    waiting.begin(project, "replace_finance", "finance", now, due=due)
-    words = say(PROPOSED, code=project.code, title=project.title, reason=reason)
+    waiting.open_task(project, "replace_finance", "finance", now, due=due)
+    words = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
     disclose(project, "termination_proposed", words, now, {"fault": fault, "reason": reason})
     return made
 
@@ -57,9 +57,9 @@ def propose_replacement(by: Actor, project: Project, reason: str, fault: str, no
 def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
     """What is proposed, once the firm was heard or had its time; refused to whoever has a part in it."""
     permit(by, "project.replace", project.place_id, project.path)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     made = queries.termination(project.id)
-    made = found(made if parties.is_being_replaced(made) else None, settlement_rules.NO_REPLACEMENT)
+    made = require_found(made if parties.is_being_replaced(made) else None, settlement_rules.NO_REPLACEMENT)
     require(by.id != made.proposed_by, refusals.OWN_WORK)
     heard = made.heard_at is not None or made.hear_until is None or made.hear_until <= now
     require(heard, settlement_rules.STILL_HEARING, at=made.hear_until)
@@ -72,12 +72,12 @@ def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
     require(reason.strip(), refusals.REASON_NEEDED)
     made.carried, made.carried_at, made.closed_at = False, now, now
     db.session.flush()
-    journal.write(by, "project.keep_firm", project.ref, now)
+    journal.write_audit_entry(by, "project.keep_firm", project.ref, now)
     for what in ("hear_firm", "replace_finance"):
-        waiting.meet(project, what, now)
-    letter = say(FIRM_KEPT, title=project.title, reason=reason)
-    inbox.send(parties.with_firm(project, made.proposed_by), letter, url(project), now)
-    words = say(KEPT, code=project.code, title=project.title, reason=reason)
+        waiting.complete_task(project, what, now)
+    letter = build_message(FIRM_KEPT, title=project.title, reason=reason)
+    inbox.send_notification(parties.with_firm(project, made.proposed_by), letter, url(project), now)
+    words = build_message(KEPT, code=project.code, title=project.title, reason=reason)
     disclose(project, "termination_lost", words, now)
 
 
@@ -98,18 +98,20 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     db.session.flush()
     for milestone in queries.milestones(contract.id):
         if milestone.state != "verified":
-            move(milestone, MILESTONE, "drop", by=by, at=now)
+            apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
     contract.ended_at, contract.ended_reason = now, made.reason
     waiting.meet_all(project, now)
     firm = award_queries.firm_person(contract.contractor_id)
-    inbox.send([firm], say(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True)
+    inbox.send_notification(
+        [firm], build_message(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True
+    )
     advance_actions.ask_back(project, contract, now)
     all_asked(project, contract, now)  # of an advance that came back it asks again only for what it earned
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
     award = award_queries.award(project.id)
     assert award is not None
     cancel_award(by, project, award, made.reason, now)
-    words = say(REPLACED, code=project.code, title=project.title, reason=made.reason_told)
+    words = build_message(REPLACED, code=project.code, title=project.title, reason=made.reason_told)
     funds.replace(by, project.subject, kept_under_contract(project, unpaid(project)), words, now)
     if made.fault == "contractor":
         suspend(by, project, "replaced", made.reason, now, told=made.reason_told)

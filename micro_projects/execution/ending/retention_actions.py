@@ -29,9 +29,9 @@ from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ORDERED = N_(
     "项目%(code)s“%(title)s”：承接单位没有按期修好“%(defect)s”，改由%(firm)s代修，费用最多%(amount)s，从质保金支付。"
@@ -86,11 +86,11 @@ def order_mending(
     require(amount > ZERO, NOTHING_TO_MOVE)
     days = pack_of(project).defect_days
     open_ = {one.defect.id: one for one in retention_queries.defects(project, days)}
-    defect, mend_until = found(open_.get(defect_id), NO_DEFECT)
+    defect, mend_until = require_found(open_.get(defect_id), NO_DEFECT)
     require(not defect.mended, SAID_TO_BE_MENDED)
-    mend_until = found(mend_until, NO_DEFECT)
+    mend_until = require_found(mend_until, NO_DEFECT)
     require(now >= mend_until, STILL_TIME, at=mend_until)
-    contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
+    contract = require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
     require(firm.id != contract.contractor_id, OWN_FIRM)
     require(firm.person_id not in asked_queries.proposers(project), OF_AUTHOR)
     require_not_suspended(firm, now)
@@ -110,13 +110,17 @@ def order_mending(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "project.order_mending", project.ref, now, defect=defect.id, fen=amount.fen)
-    waiting.begin(project, "mend", "contractor", now, due=places.due_after(now, days), ref_id=row.id)
+    journal.write_audit_entry(by, "project.order_mending", project.ref, now, defect=defect.id, fen=amount.fen)
+    waiting.open_task(project, "mend", "contractor", now, due=places.due_after(now, days), ref_id=row.id)
     page = f"{url(project)}/warranty"
     old = award_queries.firm_person(contract.contractor_id)
-    inbox.send([firm.person_id], say(TO_MEND, title=project.title, amount=amount), page, now, at_once=True)
-    inbox.send([old], say(MENDED_BY_OTHERS, title=project.title, amount=amount), page, now)
-    words = say(
+    inbox.send_notification(
+        [firm.person_id], build_message(TO_MEND, title=project.title, amount=amount), page, now, at_once=True
+    )
+    inbox.send_notification(
+        [old], build_message(MENDED_BY_OTHERS, title=project.title, amount=amount), page, now
+    )
+    words = build_message(
         ORDERED,
         code=project.code,
         title=project.title,
@@ -142,18 +146,20 @@ def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: dateti
     permit(by, "project.lapse_mending", project.place_id, project.path)
     if not waiting.is_open(project, "mend", mending.id):
         return
-    journal.write(by, "project.lapse_mending", project.ref, now, defect=mending.defect_id)
-    waiting.meet(project, "mend", now, mending.id)
-    words = say(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
-    inbox.send([award_queries.firm_person(mending.contractor_id)], words, f"{url(project)}/warranty", now)
+    journal.write_audit_entry(by, "project.lapse_mending", project.ref, now, defect=mending.defect_id)
+    waiting.complete_task(project, "mend", now, mending.id)
+    words = build_message(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
+    inbox.send_notification(
+        [award_queries.firm_person(mending.contractor_id)], words, f"{url(project)}/warranty", now
+    )
 
 
 def tell_due(by: Actor, project: Project, now: datetime) -> None:
     """The warranty is over: each firm is told what was kept back from it, and that it may ask for it."""
     permit(by, "project.tell_retention", project.place_id, project.path)
-    journal.write(by, "project.tell_retention", project.ref, now)
+    journal.write_audit_entry(by, "project.tell_retention", project.ref, now)
     for contract in queries.contracts(project.id):
         if (left := retention_queries.left(contract, now)) > ZERO:
-            words = say(MAY_ASK_RETENTION, title=project.title, amount=left)
+            words = build_message(MAY_ASK_RETENTION, title=project.title, amount=left)
             firm = award_queries.firm_person(contract.contractor_id)
-            inbox.send([firm], words, f"{url(project)}/payments/new", now)
+            inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)

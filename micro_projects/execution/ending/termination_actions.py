@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.council.motions.queries import decided_in_office
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.suspension_actions import suspend
@@ -46,10 +46,10 @@ from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PROPOSED = N_("项目%(code)s“%(title)s”提请终止，理由：%(reason)s")
 HEARD = N_("项目%(code)s“%(title)s”提请终止，承接单位说明了情况。")
@@ -73,8 +73,8 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     require(contract is not None or fault != "contractor", settlement_rules.WITHOUT_FIRM)
     made = hear_firm(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
     due = places.due_after(made.hear_until or now, pack.appeal_council_days)
-    waiting.begin(project, "terminate_council", "council", now, due=due)
-    words = say(PROPOSED, code=project.code, title=project.title, reason=reason)
+    waiting.open_task(project, "terminate_council", "council", now, due=due)
+    words = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
     disclose(project, "termination_proposed", words, now, {"fault": fault, "reason": reason})
     return made
 
@@ -106,11 +106,13 @@ def hear_firm(
     )
     db.session.add(made)
     db.session.flush()
-    journal.write(by, "project.propose_termination", project.ref, now, fault=fault)
+    journal.write_audit_entry(by, "project.propose_termination", project.ref, now, fault=fault)
     if contract is not None and until is not None:
-        waiting.begin(project, "hear_firm", "contractor", now, due=until)
+        waiting.open_task(project, "hear_firm", "contractor", now, due=until)
         firm = award_queries.firm_person(contract.contractor_id)
-        inbox.send([firm], say(letter, title=project.title, at=until), url(project), now)
+        inbox.send_notification(
+            [firm], build_message(letter, title=project.title, at=until), url(project), now
+        )
     return made
 
 
@@ -120,52 +122,55 @@ def say_its_side(by: Actor, project: Project, text: str, now: datetime) -> None:
     parties.require_contractor(by, project)
     made = queries.termination(project.id)
     open_ = made is not None and made.closed_at is None and made.carried is None
-    made = found(made if open_ else None, settlement_rules.NOT_HEARING)
+    made = require_found(made if open_ else None, settlement_rules.NOT_HEARING)
     require(made.heard_at is None, settlement_rules.HEARD_ALREADY)
     require(text.strip(), refusals.REASON_NEEDED)
     made.heard, made.heard_at = text, now
     db.session.flush()
-    journal.write(by, "project.say_its_side", project.ref, now)
-    waiting.meet(project, "hear_firm", now)
-    words = say(HEARD_FIRST if made.contract_id else HEARD, code=project.code, title=project.title)
-    disclose(project, "firm_heard", words, now, {"text": said(text)})
+    journal.write_audit_entry(by, "project.say_its_side", project.ref, now)
+    waiting.complete_task(project, "hear_firm", now)
+    words = build_message(HEARD_FIRST if made.contract_id else HEARD, code=project.code, title=project.title)
+    disclose(project, "firm_heard", words, now, {"text": mark_user_text(text)})
 
 
 def termination_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
     """The council's motion to terminate was declared."""
     made = _open(project)
     made.carried, made.carried_at = carried, now
-    waiting.meet(project, "terminate_council", now)
-    waiting.meet(project, "hear_firm", now)
-    journal.write(by, "project.termination_decided", project.ref, now, carried=carried)
+    waiting.complete_task(project, "terminate_council", now)
+    waiting.complete_task(project, "hear_firm", now)
+    journal.write_audit_entry(by, "project.termination_decided", project.ref, now, carried=carried)
     if carried:
         due = claims.asked_until(project, now)
-        waiting.begin(project, "terminate_officer", "officer", now, due=due)
+        waiting.open_task(project, "terminate_officer", "officer", now, due=due)
         overdue_actions.move_limits(CLOCK_ACTOR, project, now)
         _tell_to_ask(project, due, now)
         return
     made.closed_at = now
     db.session.flush()
     told = GOES_ON_BY_OFFICE if decided_in_office("project.terminate", [project.id], now) else GOES_ON
-    inbox.send(
-        parties.with_firm(project, made.proposed_by), say(told, title=project.title), url(project), now
+    inbox.send_notification(
+        parties.with_firm(project, made.proposed_by),
+        build_message(told, title=project.title),
+        url(project),
+        now,
     )
-    disclose(project, "termination_lost", say(LOST, code=project.code, title=project.title), now)
+    disclose(project, "termination_lost", build_message(LOST, code=project.code, title=project.title), now)
 
 
 def _tell_to_ask(project: Project, until: datetime, now: datetime) -> None:
     """The firm asks for its verified work first; a firm that says nothing does not keep the project from ending."""
     contract = queries.contract(project.id)
     if contract is not None and (left := claims.owed(contract)):
-        words = say(TO_ASK_BEFORE_END, title=project.title, amount=left, at=until)
+        words = build_message(TO_ASK_BEFORE_END, title=project.title, amount=left, at=until)
         firm = award_queries.firm_person(contract.contractor_id)
-        inbox.send([firm], words, f"{url(project)}/payments/new", now)
+        inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
 
 
 def _open(project: Project) -> Termination:
     made = queries.termination(project.id)
     going = made is not None and made.closed_at is None and made.contract_id is None
-    return found(made if going else None, refusals.NO_MOTION)
+    return require_found(made if going else None, refusals.NO_MOTION)
 
 
 def terminate(by: Actor, project: Project, now: datetime) -> Termination:
@@ -183,7 +188,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     kept = claims.kept_under_contract(project, Money.sum(open_.values()))
     contract = queries.contract(project.id)
     made.reclaim = reclaim = advance_actions.unearned(contract) if contract else ZERO
-    move(project, MACHINE, "terminate", by=by, at=now)
+    apply_transition(project, MACHINE, "terminate", by=by, at=now)
     waiting.meet_all(project, now)
     _drop_rest(by, project, now)
     made.confirmed_by, made.confirmed_at, made.closed_at = by.id, now, now
@@ -196,7 +201,9 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
         _ask_back(project, made, reclaim, now)
     elif contract is not None:
         firm = award_queries.firm_person(contract.contractor_id)
-        inbox.send([firm], say(WORK_ENDED, title=project.title), url(project), now, at_once=True)
+        inbox.send_notification(
+            [firm], build_message(WORK_ENDED, title=project.title), url(project), now, at_once=True
+        )
     db.session.flush()
     let_ask_all(project, open_, now)
     _disclose(by, project, made, kept, now)
@@ -208,9 +215,9 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
 def _disclose(by: Actor, project: Project, made: Termination, owed: Money, now: datetime) -> None:
     assert made.remainder is not None and made.reclaim is not None
     sums = {"remainder": made.remainder, "reclaim": made.reclaim}
-    words = say(TERMINATED, code=project.code, title=project.title, **sums)
+    words = build_message(TERMINATED, code=project.code, title=project.title, **sums)
     if owed:
-        words = say(TERMINATED_OWING, code=project.code, title=project.title, **sums, owed=owed)
+        words = build_message(TERMINATED_OWING, code=project.code, title=project.title, **sums, owed=owed)
     facts = {
         "fault": made.fault,
         **({"owed": owed.fen} if owed else {}),
@@ -227,11 +234,11 @@ def _disclose(by: Actor, project: Project, made: Termination, owed: Money, now: 
 def _ask_back(project: Project, made: Termination, reclaim: Money, now: datetime) -> None:
     """The firm owes what it did not earn, until a day."""
     made.reclaim_due_at = now + timedelta(days=pack_of(project).pay_days)
-    waiting.begin(project, "reclaim", "contractor", now, due=made.reclaim_due_at)
-    contract = found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
+    waiting.open_task(project, "reclaim", "contractor", now, due=made.reclaim_due_at)
+    contract = require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
     firm = award_queries.firm_person(contract.contractor_id)
-    words = say(TO_PAY_BACK, title=project.title, amount=reclaim, at=made.reclaim_due_at)
-    inbox.send([firm], words, url(project), now)
+    words = build_message(TO_PAY_BACK, title=project.title, amount=reclaim, at=made.reclaim_due_at)
+    inbox.send_notification([firm], words, url(project), now)
 
 
 def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
@@ -240,7 +247,7 @@ def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
         return
     for milestone in queries.milestones(contract.id):
         if milestone.state != "verified":
-            move(milestone, MILESTONE, "drop", by=by, at=now)
+            apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
 
 
 def _end_what_runs(by: Actor, project: Project, made: Termination, now: datetime) -> None:
@@ -254,16 +261,16 @@ def _end_what_runs(by: Actor, project: Project, made: Termination, now: datetime
 def clear_up(by: Actor, project: Project, now: datetime) -> None:
     """What an earlier release left running in a terminated project ends."""
     permit(by, "project.clear_up", project.place_id, project.path)
-    journal.write(by, "project.clear_up", project.ref, now)
+    journal.write_audit_entry(by, "project.clear_up", project.ref, now)
     for what in waiting.OF_RUNNING:
-        waiting.meet(project, what, now)
-    _end_what_runs(by, project, found(queries.termination(project.id), refusals.NO_MOTION), now)
+        waiting.complete_task(project, what, now)
+    _end_what_runs(by, project, require_found(queries.termination(project.id), refusals.NO_MOTION), now)
 
 
 def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
     """Finance records that the unearned advance came back; it goes to the pool."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
-    made = found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
+    made = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
     require(made.reclaim and made.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
     assert made.reclaim is not None
     contract = parties.contract_in_force(project)
@@ -271,7 +278,7 @@ def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
     advance_actions.require_no_reversal(contract)
     made.reclaimed_at = now
     db.session.flush()
-    waiting.meet(project, "reclaim", now)
-    words = say(RECLAIMED, code=project.code, title=project.title, amount=made.reclaim)
+    waiting.complete_task(project, "reclaim", now)
+    words = build_message(RECLAIMED, code=project.code, title=project.title, amount=made.reclaim)
     facts = {"contract": len(queries.contracts(project.id))}
     funds.reclaim(by, project.subject, made.reclaim, words, now, facts)

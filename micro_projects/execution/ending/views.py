@@ -21,7 +21,7 @@ from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import asked_queries, page_queries, parties, queries
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer, as_shown
+from micro_projects.execution.project.answering import as_shown, handle_project_form
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -34,22 +34,22 @@ from micro_projects.execution.settlement.page import account_of, standing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])
 @allow("project.settle")
 def settle(code: str) -> Any:
     """Close the account."""
-    whole, form = page_queries.whole(code), settlement_forms.Settle()
+    whole, form = page_queries.load_project_page(code), settlement_forms.Settle()
     account, draft = account_of(whole, now()), settlement_queries.draft(whole.project.id)
-    return answer(
+    return handle_project_form(
         whole.project,
         "project.settle",
         form,
-        lambda at: settlement_actions.settle(me(), whole.project, form.text.data or "", at),
+        lambda at: settlement_actions.settle(get_actor(), whole.project, form.text.data or "", at),
         title=_("办理决算"),
         step="settle",
         template="execution/settle.html",
@@ -64,12 +64,12 @@ def settle(code: str) -> Any:
 def propose_termination(code: str) -> Any:
     """Put it to the council."""
     project, form = queries.project(code), settlement_forms.Terminate()
-    return answer(
+    return handle_project_form(
         project,
         "project.propose_termination",
         form,
         lambda at: termination_actions.propose_termination(
-            me(), project, form.reason.data or "", form.fault.data, at
+            get_actor(), project, form.reason.data or "", form.fault.data, at
         ),
         title=_("提请终止"),
         step="terminate",
@@ -84,14 +84,14 @@ def say_its_side(code: str) -> Any:
     """The firm says what happened."""
     project, form = queries.project(code), settlement_forms.Side()
     ending = queries.termination(project.id)
-    return answer(
+    return handle_project_form(
         project,
         "project.say_its_side",
         form,
         as_shown(
             ending,
             lambda: queries.termination(project.id),
-            lambda at: termination_actions.say_its_side(me(), project, form.text.data or "", at),
+            lambda at: termination_actions.say_its_side(get_actor(), project, form.text.data or "", at),
         ),
         title=_("说明情况"),
         step="terminate",
@@ -110,12 +110,12 @@ def say_its_side(code: str) -> Any:
 def propose_replacement(code: str) -> Any:
     """Another firm should take over."""
     project, form = queries.project(code), settlement_forms.Replace()
-    return answer(
+    return handle_project_form(
         project,
         "project.propose_replacement",
         form,
         lambda at: replacement_actions.propose_replacement(
-            me(), project, form.reason.data or "", form.fault.data, at
+            get_actor(), project, form.reason.data or "", form.fault.data, at
         ),
         title=_("提请更换承接单位"),
         step="replace",
@@ -130,7 +130,7 @@ def replace(code: str) -> Any:
     """Finance decides whether another firm takes over."""
     project, form = queries.project(code), settlement_forms.DecideReplacement()
     ending = queries.termination(project.id)
-    shows(_with_its_side(ending))
+    record_version(_with_its_side(ending))
     lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
     if not MACHINE.can(project.state, "replace"):
         lede = _("街道专员提请更换，但工作已经做完、正在验收，不能再换。决定不更换以后，验收继续。")
@@ -139,11 +139,11 @@ def replace(code: str) -> Any:
     def do(at: datetime) -> None:
         require_unchanged(_with_its_side(queries.termination(project.id)))
         if form.replace.data == "yes":
-            replacement_actions.replace(me(), project, at)
+            replacement_actions.replace(get_actor(), project, at)
         else:
-            replacement_actions.keep_firm(me(), project, form.reason.data or "", at)
+            replacement_actions.keep_firm(get_actor(), project, form.reason.data or "", at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.replace",
         form,
@@ -167,11 +167,11 @@ def _with_its_side(ending: Termination | None) -> str:
 def terminate(code: str) -> Any:
     """The officer confirms the council's motion."""
     project, form = queries.project(code), Confirm()
-    return answer(
+    return handle_project_form(
         project,
         "project.terminate",
         form,
-        lambda at: termination_actions.terminate(me(), project, at),
+        lambda at: termination_actions.terminate(get_actor(), project, at),
         title=_("确认终止"),
         step="terminate",
         lede=_("已核实的工作须先付清；没有挣得的预付款要收回，余款退回出钱的各方。"),
@@ -185,7 +185,7 @@ def record_reclaim(code: str) -> Any:
     """An advance came back: that one which the page named, or finance chose."""
     project, form = queries.project(code), settlement_forms.Reclaimed()
     owed = _advances_owed(project)
-    shows(str(list(owed)))
+    record_version(str(list(owed)))
     form.contract.choices = [SelectChoice(key, words) for key, words in owed.items()]
     lede = _("款项到账后登记，立即退回出钱的各方并公开。")
     if len(owed) < 2:
@@ -197,11 +197,11 @@ def record_reclaim(code: str) -> Any:
         require_unchanged(str(list(_advances_owed(project))))
         which = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
         if payment_queries.advance_owed(project.id, which):
-            advance_actions.record_advance(me(), project, at, which)
+            advance_actions.record_advance(get_actor(), project, at, which)
         else:
-            termination_actions.record_reclaim(me(), project, at)
+            termination_actions.record_reclaim(get_actor(), project, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.record_reclaim",
         form,
@@ -229,7 +229,7 @@ def _advances_owed(project: Project) -> dict[int, str]:
 @allow("project.read")
 def warranty(code: str) -> Any:
     """Until when, who mends what, how to report a defect, and what keeps the retention."""
-    whole, by = page_queries.whole(code), me_or_none()
+    whole, by = page_queries.load_project_page(code), get_actor_or_none()
     project, pack = whole.project, pack_of(whole.project)
     mendings = retention_queries.mendings(project.id)
     stands = retention_queries.standings(project.id, now()) if mendings else {}
@@ -261,9 +261,9 @@ def order_mending(code: str) -> Any:
     def do(at: Any) -> None:
         firm = next(firm for firm in firms if firm.id == form.firm.data)
         amount, reason = form.amount.data or ZERO, form.reason.data or ""
-        retention_actions.order_mending(me(), project, form.defect.data, firm, amount, reason, at)
+        retention_actions.order_mending(get_actor(), project, form.defect.data, firm, amount, reason, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.order_mending",
         form,

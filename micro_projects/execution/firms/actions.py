@@ -15,13 +15,13 @@ from micro_projects.execution.firms.rules import Said
 from micro_projects.execution.project import award_queries, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
 
 
 def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
     """A contractor's account names its firm; everybody can read it, but for who holds a part of it."""
-    office = found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
+    office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
     permit(by, "project.register_contractor", office.place_id, office.path)
     require(firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
     taken = db.session.scalar(select(Contractor.person_id).where(Contractor.credit_code == said.credit_code))
@@ -37,7 +37,7 @@ def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
     firm.holders = firm_queries.sealed_holders(by.id, said.holders)
     db.session.flush()
     _mark(firm, said, now)
-    journal.write(by, "project.register_contractor", None, now, contractor=firm.id)
+    journal.write_audit_entry(by, "project.register_contractor", None, now, contractor=firm.id)
     return firm
 
 

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import SUSPENSION
 from micro_projects.execution.settlement.models import reason_withheld
@@ -83,7 +83,7 @@ class Suspension(HasState, Base):
     text_told: Mapped[str] = column_property(
         case(
             (reason_withheld(text, project_id), telling.WITHHELD),
-            else_=telling.told(text, "project", project_id, "notice.E7", "said"),
+            else_=telling.redact_column(text, "project", project_id, "notice.E7", "said"),
         )
     )
 
@@ -123,10 +123,10 @@ class SpeakerChange(Base):
     decided_at: Mapped[datetime | None]
 
 
-only_steps("suspension", SUSPENSION)
+enforce_transitions("suspension", SUSPENSION)
 for table in ("contractor", "firm_mark", "suspension", "speaker_change"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "suspension_fixed",
     "suspension",
     when="UPDATE",
@@ -136,7 +136,7 @@ guard(
     ),
 )
 # Invariant 2: nobody is suspended before the notice of the fact let go.
-guard(
+add_check_trigger(
     "suspension_e7",
     "suspension",
     when="UPDATE",
@@ -146,7 +146,7 @@ guard(
         "WHERE n.id = NEW.notice_id AND n.kind = 'E7' AND s.subject_id = NEW.project_id AND s.released_at IS NOT NULL)"
     ),
 )
-guard(
+add_check_trigger(
     "firm_mark_fixed",
     "firm_mark",
     when="UPDATE",
@@ -155,7 +155,7 @@ guard(
         "OR NEW.mark <> OLD.mark OR NEW.since <> OLD.since"
     ),
 )
-guard(
+add_check_trigger(
     "speaker_change_fixed",
     "speaker_change",
     when="UPDATE",
@@ -165,7 +165,7 @@ guard(
     ),
 )
 # Nobody comes to speak for another's firm but by two people.
-guard(
+add_check_trigger(
     "contractor_speaker",
     "contractor",
     when="UPDATE",

@@ -9,7 +9,7 @@ from sqlalchemy import Select, func, select
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.firms.models import Contractor, SpeakerChange, Suspension
@@ -73,7 +73,7 @@ def suspension(
     project_id: int, contractor_id: int, ground: str, known_at: datetime | None = None
 ) -> Suspension | None:
     """What a kind of fact led to already. One that fell counts for a lasting fact that was known by then."""
-    stands = Suspension.state != fixed("void")
+    stands = Suspension.state != inline_literal("void")
     query = select(Suspension).where(
         Suspension.project_id == project_id,
         Suspension.contractor_id == contractor_id,

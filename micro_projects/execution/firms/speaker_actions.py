@@ -9,7 +9,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor, SpeakerChange
@@ -18,9 +18,9 @@ from micro_projects.execution.procurement.opening_actions import note_ties, tie_
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CHANGED = N_("%(firm)s换了经办人：街道专员提出，财务确认。合同和收款账户不变。")
 NAMED = N_(
@@ -72,11 +72,11 @@ NOBODY_NAMED = Refusal(
 def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> SpeakerChange:
     """An officer names the account, with a reason. Nothing changes yet; who speaks for the firm now is told."""
     require("officer" in by.roles, NOT_ALLOWED)
-    office = found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
+    office = require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
     require(firm_queries.open_change(firm.id) is None, NAMED_ALREADY)
     require(reason.strip(), refusals.REASON_NEEDED)
-    new_id = found(people.account(login), NOT_A_CONTRACTOR).person_id
+    new_id = require_found(people.account(login), NOT_A_CONTRACTOR).person_id
     _require_fit(by, firm, new_id, now)
     change = SpeakerChange(
         contractor_id=firm.id,
@@ -93,11 +93,15 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
     )
     db.session.add(change)
     db.session.flush()
-    journal.write(by, "project.propose_speaker", None, now, **_noted(change))
-    inbox.send([firm.person_id], say(NAMED, firm=firm.name, reason=reason), _page(firm), now, at_once=True)
+    journal.write_audit_entry(by, "project.propose_speaker", None, now, **_noted(change))
+    inbox.send_notification(
+        [firm.person_id], build_message(NAMED, firm=firm.name, reason=reason), _page(firm), now, at_once=True
+    )
     if tie_queries.whole_finance_tied(office.path, firm.id, now, aside=(by.id, new_id)):
         told = {one.person_id for one in people.holders(office.path, now, ("finance", "officer", "admin"))}
-        inbox.send(told, say(ALL_APART, firm=firm.name), _page(firm), now, at_once=True)
+        inbox.send_notification(
+            told, build_message(ALL_APART, firm=firm.name), _page(firm), now, at_once=True
+        )
     return change
 
 
@@ -114,14 +118,16 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     firm.holders = firm_queries.sealed_holders(change.new_id, holders)
     firm.person_id = change.new_id
     db.session.flush()
-    journal.write(by, "project.confirm_speaker", None, now, **_noted(change))
-    words = say(CHANGED, firm=firm.name)
-    inbox.send([change.old_id], say(NO_LONGER, firm=firm.name, reason=change.reason), _page(firm), now)
-    inbox.send([change.new_id], say(FROM_NOW, firm=firm.name), "/contractor", now)
-    inbox.send([change.proposed_by], words, _page(firm), now)
+    journal.write_audit_entry(by, "project.confirm_speaker", None, now, **_noted(change))
+    words = build_message(CHANGED, firm=firm.name)
+    inbox.send_notification(
+        [change.old_id], build_message(NO_LONGER, firm=firm.name, reason=change.reason), _page(firm), now
+    )
+    inbox.send_notification([change.new_id], build_message(FROM_NOW, firm=firm.name), "/contractor", now)
+    inbox.send_notification([change.proposed_by], words, _page(firm), now)
     facts = {
         "contractor": {"credit_code": firm.credit_code, "name": firm.name},
-        "reason": said(change.reason),
+        "reason": mark_user_text(change.reason),
         "tied": _compared_anew(firm, now),
     }
     disclose(
@@ -136,14 +142,14 @@ def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     require(by.id == change.proposed_by or not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
     change.confirmed, change.decided_by, change.decided_at = False, by.id, now
     db.session.flush()
-    journal.write(by, "project.decline_speaker", None, now, **_noted(change))
+    journal.write_audit_entry(by, "project.decline_speaker", None, now, **_noted(change))
     told = sorted({change.old_id, change.proposed_by} - {by.id})
-    inbox.send(told, say(DECLINED, firm=firm.name), _page(firm), now)
+    inbox.send_notification(told, build_message(DECLINED, firm=firm.name), _page(firm), now)
 
 
 def _open(firm: Contractor, change_id: int) -> SpeakerChange:
     """The very one that was looked at, not one proposed since."""
-    change = found(firm_queries.open_change(firm.id), NOBODY_NAMED)
+    change = require_found(firm_queries.open_change(firm.id), NOBODY_NAMED)
     require(change.id == change_id, NOBODY_NAMED)
     return change
 

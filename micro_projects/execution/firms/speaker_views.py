@@ -15,18 +15,18 @@ from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.forms import NameSpeaker
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines, words
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines, translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> Any:
     """Who it is; an officer names another, finance sees whom."""
-    firm, form, by = award_queries.contractor(credit_code), NameSpeaker(), me()
+    firm, form, by = award_queries.contractor(credit_code), NameSpeaker(), get_actor()
 
     def page(refused: Refused | None) -> str:
         change = firm_queries.open_change(firm.id)
@@ -40,7 +40,7 @@ def speaker(credit_code: str) -> Any:
             change=change,
             names=people.names([firm.person_id, *([change.new_id, change.proposed_by] if change else [])]),
             proposes="officer" in by.roles and not elsewhere and not aside,
-            aside=words(speaker_actions.NOT_APART, {}) if aside else (),
+            aside=translate_refusal(speaker_actions.NOT_APART, {}) if aside else (),
             elsewhere=elsewhere,
             confirms=change
             and not aside
@@ -49,7 +49,7 @@ def speaker(credit_code: str) -> Any:
             declines=change
             and (not tied or by.id == change.proposed_by)
             and may(by, "project.decline_speaker", change.place_id, change.path),
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
         )
 
     return handle_form(
@@ -66,7 +66,7 @@ def confirm_speaker(credit_code: str) -> Any:
     """From now on the other person speaks for it."""
     with publish() as at:
         speaker_actions.confirm(
-            me(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
+            get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
         )
     return redirect(url_for("projects.speaker", credit_code=credit_code), 303)
 
@@ -75,8 +75,8 @@ def confirm_speaker(credit_code: str) -> Any:
 @allow("project.decline_speaker")
 def decline_speaker(credit_code: str) -> Any:
     """All stays as it was."""
-    with act() as at:
+    with begin_write() as at:
         speaker_actions.decline(
-            me(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
+            get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
         )
     return redirect(url_for("projects.speaker", credit_code=credit_code), 303)

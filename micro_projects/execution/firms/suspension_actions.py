@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.journal.actions import move
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.community.journal.actions import apply_transition
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor, Suspension
@@ -22,7 +22,7 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 NOTICED = N_(
     "%(firm)s在项目%(code)s“%(title)s”中：%(ground)s。按规则将暂停承接项目%(months)d个月；"
@@ -78,7 +78,7 @@ def _post(
     corrects: Notice | None = None,
 ) -> Notice:
     months = pack_of(project).suspension_months
-    words = say(
+    words = build_message(
         NOTICED,
         firm=firm.name,
         code=project.code,
@@ -86,7 +86,7 @@ def _post(
         ground=GROUNDS[made.ground],
         months=months,
     )
-    facts = {**_facts(firm, made), "months": months, "text": said(text)}
+    facts = {**_facts(firm, made), "months": months, "text": mark_user_text(text)}
     return post(by, "E7", project, words, facts, now, corrects)
 
 
@@ -101,7 +101,7 @@ def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
         until = rules.add_months(now.astimezone(ZONE).date(), pack_of(project).suspension_months)
         made.begins_at, made.ends_at = now, midnight(until, ZONE)
         _move(made, "impose", by, now)
-        words = say(IMPOSED, firm=firm.name, until=made.ends_at, ground=GROUNDS[made.ground])
+        words = build_message(IMPOSED, firm=firm.name, until=made.ends_at, ground=GROUNDS[made.ground])
         disclose(
             project, "firm_suspended", words, now, {**_facts(firm, made), "ends_at": made.ends_at.isoformat()}
         )
@@ -120,8 +120,8 @@ def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         return
     _move(made, "void", by, now)
     facts = {**_facts(firm, made), "outcome": outcome}
-    disclose(project, "suspension_void", say(VOID, firm=firm.name), now, facts)
+    disclose(project, "suspension_void", build_message(VOID, firm=firm.name), now, facts)
 
 
 def _move(made: Suspension, act: str, by: Actor, now: datetime) -> None:
-    move(made, SUSPENSION, act, by=by, at=now, contractor=made.contractor_id)
+    apply_transition(made, SUSPENSION, act, by=by, at=now, contractor=made.contractor_id)

@@ -18,8 +18,8 @@ from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel import text
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -27,13 +27,13 @@ from micro_projects.web.form_handling import handle_form
 @allow("project.register_contractor")
 def register_contractor() -> Any:
     """A contractor's own firm."""
-    firm = award_queries.contractor_of(me().id)
+    firm = award_queries.contractor_of(get_actor().id)
     form = RegisterContractor(data=firm_queries.known(firm) if firm else None)
     return handle_form(
         form,
-        lambda at: firm_actions.register_contractor(me(), form.said(), at),
+        lambda at: firm_actions.register_contractor(get_actor(), form.said(), at),
         lambda refused: render_template(
-            "execution/register.html", form=form, firm=firm, extra=lines(refused)
+            "execution/register.html", form=form, firm=firm, extra=format_refusal_lines(refused)
         ),
         lambda _: url_for("projects.contractor", credit_code=form.said().credit_code),
     )
@@ -43,7 +43,7 @@ def register_contractor() -> Any:
 @allow("project.read")
 def contractors() -> Any:
     """Every firm with how it has done; searched by name or credit code."""
-    words = text.line(request.args.get("q", ""))[:80]
+    words = text.clean_line(request.args.get("q", ""))[:80]
     page = paging.page(
         firm_queries.listed(words, now(), paging.after_id(), paging.SIZE + 1), lambda row: row[0].id
     )
@@ -66,7 +66,7 @@ def contractor(credit_code: str) -> Any:
     firm = award_queries.contractor(credit_code)
     rows = page_queries.of_contractor(firm.id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row[1].id)
-    by = me_or_none()
+    by = get_actor_or_none()
     here = url_for("projects.contractor", credit_code=credit_code)
     return render_template(
         "execution/contractor.html",

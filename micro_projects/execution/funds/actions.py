@@ -27,7 +27,7 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPENED = N_(
     "%(year)d年度资金到账%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"
@@ -136,7 +136,7 @@ def _disclose(
     facts: Mapping[str, Any],
 ) -> LogEntry:
     ref = Subject(subject.kind, subject.id)
-    journal.write(by, f"funds.{act}", ref, now, postings=[w["number"] for w in written])
+    journal.write_audit_entry(by, f"funds.{act}", ref, now, postings=[w["number"] for w in written])
     return disclose(
         f"money.{act}",
         sentence,
@@ -165,7 +165,7 @@ def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
         ("pool", "urgent_reserve", urgent),
     )
     rest = pool - variation - urgent
-    words = say(OPENED, year=cycle.year, pool=pool, variation=variation, urgent=urgent, rest=rest)
+    words = build_message(OPENED, year=cycle.year, pool=pool, variation=variation, urgent=urgent, rest=rest)
     post(by, "open", cycle.subject, moves, words, now)
 
 
@@ -177,7 +177,7 @@ def reserve(
     # also where the pool is empty: a void round's budget may wait for the thaw
     for freeze in freeze_queries.over(subject.cycle_id):
         raise Refused(freeze_rules.FROZEN, document=freeze.document)
-    words = say(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
+    words = build_message(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
     post(by, "reserve", subject, [("pool", "reserved", budget)], words, now)
 
 
@@ -189,7 +189,12 @@ def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
     over = min(lacking, queries.allowance_left(cycle_id), queries.balance(cycle_id, "urgent_reserve"))
     if over > ZERO:
         post(
-            by, "overshoot", subject, [("urgent_reserve", "reserved", over)], say(OVER_KEPT, amount=over), now
+            by,
+            "overshoot",
+            subject,
+            [("urgent_reserve", "reserved", over)],
+            build_message(OVER_KEPT, amount=over),
+            now,
         )
 
 
@@ -203,7 +208,7 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     amount = reserved - kept
     text, round_ = VOIDED_IN_PART if kept else VOIDED, db.session.get(Round, subject.id)
     text = WITHOUT_VOTE[text] if round_ and round_.without_vote else text
-    words = say(text, amount=amount, kept=kept) if kept else say(text, amount=amount)
+    words = build_message(text, amount=amount, kept=kept) if kept else build_message(text, amount=amount)
     post(by, "release", subject, [("reserved", "pool", amount)], words, now)
 
 
@@ -213,4 +218,6 @@ def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:
     amount = queries.balance(cycle.id, "reserved")
     # another round may have frozen since the clock looked
     require(not amount or queries.has_rest(cycle.id), WRONG_STATE)
-    post(by, "release", cycle.subject, [("reserved", "pool", amount)], say(REST, amount=amount), now)
+    post(
+        by, "release", cycle.subject, [("reserved", "pool", amount)], build_message(REST, amount=amount), now
+    )

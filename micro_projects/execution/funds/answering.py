@@ -13,18 +13,22 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.funds.statement.closing_queries import project_ids
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.text import told_apart
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import named
+from micro_projects.web.formatting import get_place_name
 from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
 
 
-def trail(place: Place, year: int) -> list[tuple[str, str]]:
+def build_breadcrumbs(place: Place, year: int) -> list[tuple[str, str]]:
     """The way down to the money of a cycle."""
     home = f"/c/{place.code}"
     money = url_for("funds.money", place=place.code, year=year)
-    return [(named(place), home), (_("%(year)d年度", year=year), f"{home}/{year}"), (_("资金"), money)]
+    return [
+        (get_place_name(place), home),
+        (_("%(year)d年度", year=year), f"{home}/{year}"),
+        (_("资金"), money),
+    ]
 
 
 def titles(cycle_id: int) -> dict[str, str]:
@@ -51,7 +55,9 @@ def answer(
     return handle_form(
         form,
         do,
-        lambda refused: render_template(template, form=form, back=back, extra=lines(refused), **context),
+        lambda refused: render_template(
+            template, form=form, back=back, extra=format_refusal_lines(refused), **context
+        ),
         then or back,
         within=publish,
     )

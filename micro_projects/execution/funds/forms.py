@@ -6,21 +6,28 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, SelectChoice, SelectField, StringField, TextAreaField
 
 from micro_projects.execution.funds.freezes.rules import GROUNDS
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, public, required
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 class RecordTopUp(Form):
     """A further grant, as its paper says."""
 
-    amount = MoneyField(_l("追加金额"), [chosen(_l("请填写金额。"))])
+    amount = MoneyField(_l("追加金额"), [require_choice(_l("请填写金额。"))])
     document = StringField(
         _l("拨款文件的文号"),
-        [required(_l("请照文件填写文号。")), at_most(80), public],
+        [required(_l("请照文件填写文号。")), at_most(80), reject_personal_numbers],
         description=_l("例如：青财预〔2026〕12号"),
     )
     reason = TextAreaField(
         _l("追加理由"),
-        [required(_l("请写一两句理由。")), at_most(500), public],
+        [required(_l("请写一两句理由。")), at_most(500), reject_personal_numbers],
         description=_l("这段话会公开。"),
         render_kw={"rows": 3},
     )
@@ -31,7 +38,7 @@ class AgreePledge(Form):
 
     party = RadioField(
         _l("出资方"),
-        [chosen()],
+        [require_choice()],
         choices=[
             SelectChoice("organisation", _l("单位")),
             SelectChoice("residents", _l("一些居民共同出资")),
@@ -45,7 +52,7 @@ class AgreePledge(Form):
             "单位写全名；居民写“3号楼住户”这样的称呼；个人写本人愿意公开的称呼，可以是“一位居民”。会公开。"
         ),
     )
-    amount = MoneyField(_l("约定金额"), [chosen(_l("请填写金额。"))])
+    amount = MoneyField(_l("约定金额"), [require_choice(_l("请填写金额。"))])
     condition = TextAreaField(
         _l("出资的条件"),
         [at_most(300)],
@@ -62,7 +69,7 @@ class AgreePledge(Form):
 class RecordContribution(Form):
     """What arrived of a pledge."""
 
-    amount = MoneyField(_l("到账金额"), [chosen(_l("请填写金额。"))])
+    amount = MoneyField(_l("到账金额"), [require_choice(_l("请填写金额。"))])
     reference = StringField(
         _l("银行回单号"), [required(_l("请照银行回单填写。")), at_most(80)], description=_l("会公开。")
     )
@@ -84,7 +91,7 @@ class WhyStrike(Form):
 
     reason = TextAreaField(
         _l("理由"),
-        [required(_l("请写一两句理由。")), at_most(500), public],
+        [required(_l("请写一两句理由。")), at_most(500), reject_personal_numbers],
         description=_l("这段话会公开。"),
         render_kw={"rows": 3},
     )
@@ -93,13 +100,15 @@ class WhyStrike(Form):
 class AskFreeze(Form):
     """A court's or an audit's order to stop money; `of` is offered by the view."""
 
-    of = SelectField(_l("冻结范围"), [chosen()])
+    of = SelectField(_l("冻结范围"), [require_choice()])
     ground = RadioField(
-        _l("依据"), [chosen()], choices=[SelectChoice(code, _l(name)) for code, name in GROUNDS.items()]
+        _l("依据"),
+        [require_choice()],
+        choices=[SelectChoice(code, _l(name)) for code, name in GROUNDS.items()],
     )
     document = StringField(
         _l("裁定书或决定书的文号"),
-        [required(_l("请照文件填写文号。")), at_most(80), public],
+        [required(_l("请照文件填写文号。")), at_most(80), reject_personal_numbers],
         description=_l("例如：（2026）粤0304执保58号。会公开。"),
     )
 
@@ -109,6 +118,6 @@ class AskThaw(Form):
 
     document = StringField(
         _l("解除冻结文件的文号"),
-        [required(_l("请照文件填写文号。")), at_most(80), public],
+        [required(_l("请照文件填写文号。")), at_most(80), reject_personal_numbers],
         description=_l("会公开。"),
     )

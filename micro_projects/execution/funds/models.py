@@ -8,7 +8,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import add_trigger, append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
@@ -88,7 +88,7 @@ never_deleted("ledger_account")
 _KIND = "(SELECT kind FROM ledger_account WHERE id = NEW.{side}_id)"
 _FLOWS = ", ".join(f"'{act}>{credit}>{debit}'" for act, credit, debit in FLOWS)
 # Invariant 8, held by the database: only the listed movements, within one cycle and one project.
-guard(
+add_check_trigger(
     "posting_flow",
     "posting",
     when="INSERT",
@@ -97,7 +97,7 @@ guard(
         f"NOT IN ({_FLOWS})"
     ),
 )
-guard(
+add_check_trigger(
     "posting_owner",
     "posting",
     when="INSERT",
@@ -118,7 +118,7 @@ add_trigger(
     "AFTER INSERT ON posting FOR EACH ROW",
 )
 # A balance is never anything but the sum of its postings, whoever writes it.
-guard(
+add_check_trigger(
     "ledger_account_sum",
     "ledger_account",
     when="UPDATE",
@@ -128,9 +128,9 @@ guard(
         "- (SELECT COALESCE(SUM(amount), 0) FROM posting WHERE credit_id = NEW.id)"
     ),
 )
-guard("ledger_account_starts", "ledger_account", when="INSERT", sqlite_if="NEW.balance <> 0")
+add_check_trigger("ledger_account_starts", "ledger_account", when="INSERT", sqlite_if="NEW.balance <> 0")
 # What goes beyond a round's budget is never more than the adopted round's frozen allowance.
-guard(
+add_check_trigger(
     "posting_overshoot",
     "posting",
     when="INSERT",

@@ -35,4 +35,6 @@ def sent_back(
         told = {to}
     else:
         words = Sentence(OF_PREDECESSOR, words.facts)
-    inbox.send(told - {by.id}, words, f"/c/{place}/{cycle.year}/money/{page}", now, at_once=at_once)
+    inbox.send_notification(
+        told - {by.id}, words, f"/c/{place}/{cycle.year}/money/{page}", now, at_once=at_once
+    )

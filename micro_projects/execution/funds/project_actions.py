@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 LATE = N_("%(year)d年度已经结束，项目%(code)s后来退回的%(amount)s交还财政。")
 OVER = N_("项目%(code)s超出投票预算的%(amount)s，按冻结的规则由应急预备金支付。")
@@ -39,7 +39,7 @@ def commit(
     reserved = queries.balance(project.cycle_id, "reserved")
     over = rules.beyond(cost, reserved, queries.allowance_left(project.cycle_id))
     if over:
-        words_over = say(OVER, code=project.code, amount=over)
+        words_over = build_message(OVER, code=project.code, amount=over)
         post(by, "overshoot", project, [("urgent_reserve", "reserved", over)], words_over, now)
     source = "reserved" if reserved or over else "pool"
     post(by, "commit", project, [(source, "committed", cost)], words, now)
@@ -154,7 +154,7 @@ def _hand_on(by: Actor, project: SubjectRow, amount: Money, now: datetime) -> No
     """What comes back once the cycle is over does not stay in its pool: nobody could use it there."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
     if cycle.state == "ended":
-        words = say(LATE, year=cycle.year, code=project.code, amount=amount)
+        words = build_message(LATE, year=cycle.year, code=project.code, amount=amount)
         post(by, "return", cycle.subject, [("pool", "returned", amount)], words, now)
 
 

@@ -12,7 +12,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections.models import Objection
@@ -242,7 +242,7 @@ def any_rest() -> Exists:
     """That there may be `rests`: money is reserved in a cycle with a D3. Sought among the accounts with money."""
     d3 = select(Notice.id).where(Notice.cycle_id == LedgerAccount.owner_id, Notice.kind == "D3").limit(1)
     reserved = select(LedgerAccount.id).where(
-        LedgerAccount.kind == "reserved", LedgerAccount.balance > fixed(0)
+        LedgerAccount.kind == "reserved", LedgerAccount.balance > inline_literal(0)
     )
     return reserved.where(d3.scalar_subquery().is_not(None)).exists()
 
@@ -287,7 +287,7 @@ def _rests() -> Select[int, int, datetime | None]:
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(
             LedgerAccount.kind == "reserved",
-            LedgerAccount.balance > fixed(0),
+            LedgerAccount.balance > inline_literal(0),
             over > Posting.at,
             ~waits,
             ~frozen(LedgerAccount.cycle_id),
@@ -336,7 +336,7 @@ def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
     query = select(LedgerAccount.id).where(
         LedgerAccount.cycle_id == cycle_id,
         LedgerAccount.kind.in_(("reserved", "committed")),
-        LedgerAccount.balance > fixed(0),
+        LedgerAccount.balance > inline_literal(0),
     )
     return or_(query.exists(), frozen(cycle_id))
 

@@ -9,7 +9,7 @@ from flask import render_template, request, url_for
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.funds import months, queries, rules
-from micro_projects.execution.funds.answering import titles, trail
+from micro_projects.execution.funds.answering import build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
@@ -19,7 +19,7 @@ from micro_projects.execution.funds.statement.words import picture, where
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
 from micro_projects.web import formatting, paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 
 NEWEST = 5
 """How many postings the first page shows; all of them have a page of their own."""
@@ -29,7 +29,7 @@ NEWEST = 5
 @allow("funds.read")
 def money(place: str, year: int) -> Any:
     """Where the money of a year is."""
-    community, cycle, who = places.place(place), cycles.cycle(place, year), me_or_none()
+    community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     made = add_up(closing_queries.moved(cycle.id))
     return render_template(
         "execution/funds/money.html",
@@ -68,7 +68,7 @@ def postings(place: str, year: int) -> Any:
     stretch = queries.stretch(cycle.id)
     return render_template(
         "execution/funds/postings.html",
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
         place=community,
         year=year,
         month_name=formatting.month,

@@ -58,7 +58,7 @@ def correct(
     typed = {"issued_on": details.issued_on, "tax": details.tax, "reason": reason.strip()}
     db.session.add(InvoiceCorrection(payment_id=request.id, **typed, by_id=by.id, at=now))
     db.session.flush()
-    journal.write(by, "project.correct_invoice", project.ref, now, number=request.number)
+    journal.write_audit_entry(by, "project.correct_invoice", project.ref, now, number=request.number)
 
 
 def complete(by: Actor, project: Project, request: PaymentRequest, details: Details, now: datetime) -> None:
@@ -66,4 +66,4 @@ def complete(by: Actor, project: Project, request: PaymentRequest, details: Deta
     permit(by, "project.complete_invoice", project.place_id, project.path)
     require(not request.used_before and queries.of(request).invoice is None, rules.KNOWN)
     keep(request, queries.firm(request), details, now)
-    journal.write(by, "project.complete_invoice", project.ref, now, number=request.number)
+    journal.write_audit_entry(by, "project.complete_invoice", project.ref, now, number=request.number)

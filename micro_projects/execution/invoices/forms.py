@@ -16,7 +16,14 @@ from micro_projects.community.files.rules import MOST_BYTES, TOO_BIG
 from micro_projects.execution.invoices.reading import Said, read
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.kernel.refusal import require
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, public, required
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 def prepare_invoice(stream: IO[bytes]) -> Prepared:
@@ -61,7 +68,7 @@ class _InvoiceNumber:
 class RequestPayment(Form):
     """What for, how much, which invoice."""
 
-    what = RadioField(_l("请款事项"), [chosen()])
+    what = RadioField(_l("请款事项"), [require_choice()])
     invoice = InvoiceField(_l("发票"))
     amount = MoneyField(_l("金额"), [required()])
     issuer = StringField(
@@ -118,4 +125,4 @@ class CompleteInvoice(Form):
 class CorrectInvoice(CompleteInvoice):
     """The same once more, and why."""
 
-    reason = StringField(_l("更正原因"), [required(), at_most(200), public])
+    reason = StringField(_l("更正原因"), [required(), at_most(200), reject_personal_numbers])

@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ForeignKey, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -63,7 +63,7 @@ class Invoice(Base):
 append_only("invoice")
 append_only("invoice_correction")
 # A correction is held to what its invoice was: the tax is below the sum. What was read from a file is not typed over.
-guard(
+add_check_trigger(
     "invoice_correction_typed",
     "invoice_correction",
     when="INSERT",

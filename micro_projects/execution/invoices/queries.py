@@ -80,7 +80,7 @@ def find_paying_bodies(path: str) -> list[PayingBody]:
     rows = db.session.execute(
         select(Place.name, Place.level, PayingAccount.holder)
         .outerjoin(PayingAccount, in_use)
-        .where(Place.path.in_(people.above(path)))
+        .where(Place.path.in_(people.list_ancestor_paths(path)))
         .order_by(Place.path)
     ).all()
     names = [row.name for row in rows]

@@ -13,10 +13,10 @@ from micro_projects.execution.invoices import actions
 from micro_projects.execution.invoices.forms import CompleteInvoice, CorrectInvoice
 from micro_projects.execution.invoices.rules import Details
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import answer
+from micro_projects.execution.project.answering import handle_project_form
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 
 
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])
@@ -25,12 +25,12 @@ def complete_invoice(code: str, number: int) -> Any:
     """The day and the tax of an invoice on paper."""
     project, form = projects.project(code), CompleteInvoice()
     request = projects.payment(project.id, number)
-    return answer(
+    return handle_project_form(
         project,
         "project.complete_invoice",
         form,
         lambda at: actions.complete(
-            me(), project, request, Details(form.issued_on.data, form.tax.data or ZERO), at
+            get_actor(), project, request, Details(form.issued_on.data, form.tax.data or ZERO), at
         ),
         title=_("补填第%(n)d号请款的发票", n=number),
         lede=_(
@@ -50,9 +50,9 @@ def correct_invoice(code: str, number: int) -> Any:
 
     def do(at: datetime) -> None:
         details = Details(form.issued_on.data, form.tax.data or ZERO)
-        actions.correct(me(), project, request, details, form.reason.data or "", at)
+        actions.correct(get_actor(), project, request, details, form.reason.data or "", at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.complete_invoice",
         form,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
@@ -30,7 +30,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 DONE = N_("项目%(code)s“%(title)s”节点“%(milestone)s”已核实，累计完成%(percent)d%%。")
 NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没有通过，理由：%(reason)s")
@@ -44,16 +44,18 @@ def deliver(by: Actor, project: Project, milestone: Milestone, text: str, now: d
     require(text.strip(), refusals.EVIDENCE_NEEDED)
     milestone.delivered_at, milestone.delivered_by = now, by.id
     milestone.inspected_at = milestone.inspected_by = None
-    move(milestone, MILESTONE, "deliver", by=by, at=now, project=project.id)
+    apply_transition(milestone, MILESTONE, "deliver", by=by, at=now, project=project.id)
     evidence = Evidence(milestone_id=milestone.id, by_id=by.id, at=now, text=text)
     db.session.add(evidence)
     db.session.flush()
     milestone_evidence_actions.hand_in(evidence)
     due = places.due_after(now, pack_of(project).inspect_days)
-    waiting.meet(project, "deliver", now, milestone.id)
-    waiting.begin(project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title)
-    words = say(DELIVERED, title=project.title, milestone=milestone.title, at=due)
-    inbox.send(parties.supervisors(project), words, url(project), now)
+    waiting.complete_task(project, "deliver", now, milestone.id)
+    waiting.open_task(
+        project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title
+    )
+    words = build_message(DELIVERED, title=project.title, milestone=milestone.title, at=due)
+    inbox.send_notification(parties.supervisors(project), words, url(project), now)
     return evidence
 
 
@@ -78,17 +80,17 @@ def inspect(
     MILESTONE.target(milestone.state, "inspect")
     require(passed or text.strip(), refusals.REASON_NEEDED)
     _check(by, milestone, "inspection", passed, text, file_id, now)
-    waiting.meet(project, "inspect", now, milestone.id)
+    waiting.complete_task(project, "inspect", now, milestone.id)
     if not passed:
         _return(by, project, milestone, text, untrue, now)
         return
     milestone.inspected_at, milestone.inspected_by = now, by.id
-    move(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
+    apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
     due = places.due_after(now, pack_of(project).verify_days)
-    waiting.begin(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
+    waiting.open_task(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
     workers = [h.person_id for h in people.holders(project.path, now, ("worker",))]
-    words = say(INSPECTED, title=project.title, milestone=milestone.title, at=due)
-    inbox.send(workers, words, url(project), now)
+    words = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
+    inbox.send_notification(workers, words, url(project), now)
 
 
 def verify(
@@ -104,18 +106,20 @@ def verify(
     """A worker confirms, neither the one who did it nor the one who inspected it; `untrue` as for `inspect`."""
     permit(by, "project.verify", project.place_id, project.path)
     require(by.id not in (milestone.delivered_by, milestone.inspected_by), refusals.OWN_WORK)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     require(passed or text.strip(), refusals.REASON_NEEDED)
     MILESTONE.target(milestone.state, "verify")
     _check(by, milestone, "verification", passed, text, None, now)
-    waiting.meet(project, "verify", now, milestone.id)
+    waiting.complete_task(project, "verify", now, milestone.id)
     if not passed:
         _return(by, project, milestone, text, untrue, now)
         return
     milestone.verified_at, milestone.verified_by = now, by.id
-    move(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
+    apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
     percent = queries.progress(milestone.contract_id)
-    words = say(DONE, code=project.code, title=project.title, milestone=milestone.title, percent=percent)
+    words = build_message(
+        DONE, code=project.code, title=project.title, milestone=milestone.title, percent=percent
+    )
     facts = {
         "milestone": milestone.number,
         "percent": percent,
@@ -129,9 +133,9 @@ def verify(
 def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
     amount = payment_conditions.payable_now(project, milestone, now)
     if amount > ZERO:
-        words = say(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
+        words = build_message(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
         firm = award_queries.firm_person(db.session.get_one(Contract, milestone.contract_id).contractor_id)
-        inbox.send([firm], words, f"{url(project)}/payments/new", now)
+        inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
 
 
 def _check(
@@ -153,8 +157,8 @@ def _check(
 def _return(
     by: Actor, project: Project, milestone: Milestone, reason: str, untrue: bool, now: datetime
 ) -> None:
-    move(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
-    waiting.begin(
+    apply_transition(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
+    waiting.open_task(
         project,
         "deliver",
         "contractor",
@@ -163,10 +167,12 @@ def _return(
         ref_id=milestone.id,
         title=milestone.title,
     )
-    words = say(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
+    words = build_message(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
     firm = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
-    inbox.send([firm], words, url(project), now)
-    words = say(NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason)
+    inbox.send_notification([firm], words, url(project), now)
+    words = build_message(
+        NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason
+    )
     disclose(project, "milestone_returned", words, now, {"milestone": milestone.number})
     if untrue:
         suspend(by, project, "false_evidence", reason, now)

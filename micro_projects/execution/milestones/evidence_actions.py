@@ -15,7 +15,7 @@ from micro_projects.execution.project import parties, refusals
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 
@@ -37,7 +37,7 @@ def add(
     _permit(by, project, milestone)
     have = len(evidence_queries.gathered(milestone.id))
     require(have < MOST, refusals.ENOUGH_FILES, most=MOST)
-    file = file_actions.keep(
+    file = file_actions.attach_file(
         by, prepared, project.ref, project.place_id, project.path, alt, now, public=False
     )
     lon, lat = told.spot if told.spot and show_spot else (None, None)
@@ -59,10 +59,10 @@ def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now:
     """One is taken out again before it was handed in."""
     _permit(by, project, milestone)
     rows = {file.token: row for row, file in evidence_queries.gathered(milestone.id)}
-    row = found(rows.get(token), refusals.NO_SUCH_PART)
+    row = require_found(rows.get(token), refusals.NO_SUCH_PART)
     row.withdrawn_at = now
     db.session.flush()
-    journal.write(by, "project.withdraw_file", project.ref, now, file=row.file_id)
+    journal.write_audit_entry(by, "project.withdraw_file", project.ref, now, file=row.file_id)
 
 
 def _permit(by: Actor, project: Project, milestone: Milestone) -> None:

@@ -13,15 +13,15 @@ from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.answering import answer, require_theirs
+from micro_projects.execution.project.answering import handle_project_form, require_theirs
 from micro_projects.execution.project.forms import Deliver, EvidenceForm
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.idempotency import taken_back
-from micro_projects.web.transactions import act, adding
+from micro_projects.web.idempotency import forget_submissions
+from micro_projects.web.transactions import begin_create, begin_write
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/deliver", methods=["GET", "POST"])
@@ -31,11 +31,11 @@ def deliver(code: str, number: int) -> Any:
     project, form = queries.project(code), Deliver()
     one = queries.milestone(project.id, number)
     attached = evidence_queries.gathered(one.id)
-    return answer(
+    return handle_project_form(
         project,
         "project.deliver",
         form,
-        lambda at: milestone_actions.deliver(me(), project, one, form.text.data or "", at),
+        lambda at: milestone_actions.deliver(get_actor(), project, one, form.text.data or "", at),
         title=_("提交节点“%(title)s”", title=one.title),
         states=("executing",),
         template="execution/milestones/deliver.html",
@@ -62,24 +62,26 @@ def add_file(code: str, number: int) -> Any:
             code=code,
             milestone=one,
             form=form,
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
         )
 
     def do(at: datetime) -> None:
         assert form.file.prepared is not None  # the field is required
         added = (form.alt.data or "", form.file.told, form.spot.data)
-        milestone_evidence_actions.add(me(), project, one, form.file.prepared, *added, at)
+        milestone_evidence_actions.add(get_actor(), project, one, form.file.prepared, *added, at)
 
-    return handle_form(form, do, page, url_for("projects.deliver", code=code, number=number), within=adding)
+    return handle_form(
+        form, do, page, url_for("projects.deliver", code=code, number=number), within=begin_create
+    )
 
 
 @bp.post("/projects/<code>/milestones/<int:number>/files/<token>/withdraw")
 @allow("project.deliver")
 def withdraw_file(code: str, number: int, token: str) -> Any:
     """Take one out again."""
-    taken_back()
+    forget_submissions()
     project = queries.project(code)
     one = queries.milestone(project.id, number)
-    with act() as at:
-        milestone_evidence_actions.withdraw(me(), project, one, token, at)
+    with begin_write() as at:
+        milestone_evidence_actions.withdraw(get_actor(), project, one, token, at)
     return redirect(url_for("projects.deliver", code=code, number=number), 303)

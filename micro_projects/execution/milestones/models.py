@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -107,7 +107,7 @@ class MilestoneCheck(Base):
 
 
 never_deleted("evidence_file")
-guard(
+add_check_trigger(
     "evidence_file_fixed",
     "evidence_file",
     when="UPDATE",
@@ -118,11 +118,11 @@ guard(
         "OR (NEW.taken_at IS NULL) <> (OLD.taken_at IS NULL) OR NEW.taken_at <> OLD.taken_at"
     ),
 )
-only_steps("milestone", MILESTONE)
+enforce_transitions("milestone", MILESTONE)
 never_deleted("milestone")
 for table in ("evidence", "milestone_check"):
     append_only(table)
-guard(
+add_check_trigger(
     "milestone_fixed",
     "milestone",
     when="UPDATE",
@@ -133,7 +133,7 @@ guard(
     ),
 )
 # X4: the payment plan stays within the contract.
-guard(
+add_check_trigger(
     "milestone_plan",
     "milestone",
     when="INSERT",

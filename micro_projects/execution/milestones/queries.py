@@ -12,7 +12,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -107,7 +107,7 @@ def handed_in(milestone_id: int) -> int:
 
 @built_once
 def _select_handed_in(milestone_id: int) -> Select[int]:
-    this = another(Milestone, "this")
+    this = get_alias(Milestone, "this")
     query = (
         select(func.count())
         .select_from(this)

@@ -17,7 +17,7 @@ from micro_projects.execution.project.disclosing import on
 from micro_projects.execution.project.models import Project, Wait
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 HEAD = N_("项目%(code)s“%(title)s”%(year)d年%(month)d月的进展。%(told)s")
 DONE = N_("这个月做完并核实了%(names)s，全部工作已完成%(percent)d%%。")
@@ -66,7 +66,7 @@ class Month:
 def report(month: Month) -> Sentence:
     """The month in sentences; `month.since` is local."""
     project = month.project
-    return say(
+    return build_message(
         HEAD,
         code=project.code,
         title=project.title,
@@ -84,38 +84,40 @@ def _work(month: Month) -> Iterator[Sentence]:
     done = [m for m in month.milestones if m.verified_at and month.since <= m.verified_at < month.until]
     shown = [m for m in month.milestones if m.state in ("delivered", "inspected")]
     if done:
-        yield say(DONE, names=_names(done), percent=month.percent)
+        yield build_message(DONE, names=_names(done), percent=month.percent)
     else:
-        yield say(NOT_DONE, percent=month.percent)
+        yield build_message(NOT_DONE, percent=month.percent)
     if shown:
-        yield say(SHOWN, names=_names(shown))
+        yield build_message(SHOWN, names=_names(shown))
     if month.pause:
         since = month.pause.at.astimezone(month.since.tzinfo).date()
-        yield say(STANDS, since=on(since), until=on(month.pause.until_on))
+        yield build_message(STANDS, since=on(since), until=on(month.pause.until_on))
     elif not month.reported and month.percent < 100:
-        yield say(SILENT)
+        yield build_message(SILENT)
 
 
 def _late(month: Month) -> Iterator[Sentence]:
     for wait in month.late[:MOST_LATE]:
-        what = say(rules.WAITS[wait.what], title=wait.title)
-        holder = say(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
-        yield say(LATE, what=what, holder=holder, due=wait.due_at)
+        what = build_message(rules.WAITS[wait.what], title=wait.title)
+        holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
+        yield build_message(LATE, what=what, holder=holder, due=wait.due_at)
     if len(month.late) > MOST_LATE:
-        yield say(MORE_LATE, more=len(month.late) - MOST_LATE)
+        yield build_message(MORE_LATE, more=len(month.late) - MOST_LATE)
 
 
 def _money(month: Month) -> Sentence:
     sums = {"paid": month.paid, "contract": month.bound}
-    return say(PAID, now=month.paid_now, **sums) if month.paid_now else say(NOT_PAID, **sums)
+    return (
+        build_message(PAID, now=month.paid_now, **sums) if month.paid_now else build_message(NOT_PAID, **sums)
+    )
 
 
 def _next(month: Month) -> Iterator[Sentence]:
     late = {wait.ref_id for wait in month.late if wait.what == "deliver"}
     ahead = next((m for m in month.milestones if m.state == "planned" and m.id not in late), None)
     if month.project.state in IN_STATE:
-        yield say(IN_STATE[month.project.state])
+        yield build_message(IN_STATE[month.project.state])
     elif ahead is not None:
-        yield say(NEXT, name=ahead.title, day=on(ahead.due_on))
+        yield build_message(NEXT, name=ahead.title, day=on(ahead.due_on))
     elif month.percent == 100:
-        yield say(NEXT_ACCEPTANCE)
+        yield build_message(NEXT_ACCEPTANCE)

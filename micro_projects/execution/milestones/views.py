@@ -20,23 +20,23 @@ from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.queries import Attached
 from micro_projects.execution.project import page_queries, queries, refusals, rules
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer, as_shown, keep
+from micro_projects.execution.project.answering import as_shown, attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Check, Confirm, Inspect, Reason, Vary
 from micro_projects.execution.project.machine import LAPSES, MILESTONE_STATES, VARIATION_STATES
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import words
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import translate_refusal
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
 @bp.get("/projects/<code>/plan")
 @allow("project.read")
 def plan(code: str) -> Any:
     """Plan against actual, suspensions, variations, and whom it waits for."""
-    whole, at = page_queries.whole(code), now()
+    whole, at = page_queries.load_project_page(code), now()
     project, contract = whole.project, whole.contract
     milestones = queries.milestones(contract.id) if contract else []
     return render_template(
@@ -61,7 +61,7 @@ def plan(code: str) -> Any:
 @allow("project.read")
 def milestone(code: str, number: int) -> Any:
     """A milestone with all that was shown and said; with ``photo``, under the contract in which that stood first."""
-    whole, photo = page_queries.whole(code), request.args.get("photo")
+    whole, photo = page_queries.load_project_page(code), request.args.get("photo")
     one = evidence_queries.first_with(whole.project.id, number, photo) if photo else None
     one = one or queries.milestone_of(whole.contract.id if whole.contract else 0, number)
     shown = evidence_queries.shown(one.id)
@@ -113,20 +113,20 @@ def verify(code: str, number: int) -> Any:
 def _check(code: str, number: int, name: str) -> Any:
     project, form = queries.project(code), Inspect() if name == "inspect" else Check()
     one = queries.milestone(project.id, number)
-    shows(evidence_queries.handed_in(one.id))
+    record_version(evidence_queries.handed_in(one.id))
     shown = evidence_queries.shown(one.id)
 
     def do(at: Any) -> None:
         require_unchanged(evidence_queries.handed_in(one.id))
         said = (form.passed.data == "yes", form.text.data or "", at)
         if name == "verify":
-            milestone_actions.verify(me(), project, one, *said, untrue=form.untrue.data)
+            milestone_actions.verify(get_actor(), project, one, *said, untrue=form.untrue.data)
             return
-        photo = keep(project, form.photo.prepared, form.alt.data or "", at)
-        milestone_actions.inspect(me(), project, one, *said, photo, untrue=form.untrue.data)
+        photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
+        milestone_actions.inspect(get_actor(), project, one, *said, photo, untrue=form.untrue.data)
 
     title = _("查验节点“%(title)s”") if name == "inspect" else _("核实节点“%(title)s”")
-    return answer(
+    return handle_project_form(
         project,
         f"project.{name}",
         form,
@@ -156,9 +156,9 @@ def vary(code: str) -> Any:
         amount = (form.amount.data or ZERO) * sign
         one = milestones[form.milestone.data]
         said = (form.days.data or 0, form.scope.data, form.reason.data or "")
-        variation_actions.propose_variation(me(), project, one, amount, *said, at)
+        variation_actions.propose_variation(get_actor(), project, one, amount, *said, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.propose_variation",
         form,
@@ -182,22 +182,22 @@ def decide_variation(code: str) -> Any:
     waits = variation is not None and variation.waits_for_council
     decidable = variation is not None and variation.state != "noticed" and not waits
     refused = variation_actions.obstacle(project, variation) if variation and decidable else None
-    return answer(
+    return handle_project_form(
         project,
         "project.decide_variation",
         form,
         as_shown(
             variation,
             lambda: queries.open_variation(project.id),
-            lambda at: variation_actions.confirm_variation(me(), project, at),
+            lambda at: variation_actions.confirm_variation(get_actor(), project, at),
         ),
         title=_("确认变更"),
         template="execution/milestones/variation.html",
         variation=variation,
         waits=waits,
         decidable=decidable,
-        obstacle=words(refused.refusal, refused.facts)[0] if refused else "",
-        own=variation is not None and variation.proposed_by == me().id,
+        obstacle=translate_refusal(refused.refusal, refused.facts)[0] if refused else "",
+        own=variation is not None and variation.proposed_by == get_actor().id,
     )
 
 
@@ -206,14 +206,14 @@ def decide_variation(code: str) -> Any:
 def refuse_variation(code: str) -> Any:
     """The officer does not confirm it."""
     project, form = queries.project(code), Reason()
-    return answer(
+    return handle_project_form(
         project,
         "project.decide_variation",
         form,
         as_shown(
             queries.open_variation(project.id),
             lambda: queries.open_variation(project.id),
-            lambda at: variation_actions.refuse_variation(me(), project, form.reason.data or "", at),
+            lambda at: variation_actions.refuse_variation(get_actor(), project, form.reason.data or "", at),
         ),
         title=_("不确认变更"),
         lede=_("变更不生效，理由会公开。"),

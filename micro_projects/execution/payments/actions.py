@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.execution.budget import actions as budget
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
@@ -41,10 +41,10 @@ from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PAID = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款），其中质保金%(withheld)s暂扣。")
 PAID_WHOLE = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款）。")
@@ -118,8 +118,8 @@ def _asked_under(
     """One of the firm's own contracts; for a mending, the one whose retention pays."""
     if mending is not None:
         require(mending.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
-        return found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
-    contract = found(under or queries.contract_of(project.id, firm.id), refusals.NOT_YOUR_CONTRACT)
+        return require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
+    contract = require_found(under or queries.contract_of(project.id, firm.id), refusals.NOT_YOUR_CONTRACT)
     require(
         contract.project_id == project.id and contract.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT
     )
@@ -129,19 +129,21 @@ def _asked_under(
 def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """What was waited for is asked for; now somebody else checks it."""
     what = (request.number, request.amount.fen, request.kind)
-    journal.write(by, "project.request_payment", project.ref, now, number=what[0], fen=what[1], kind=what[2])
+    journal.write_audit_entry(
+        by, "project.request_payment", project.ref, now, number=what[0], fen=what[1], kind=what[2]
+    )
     if request.mending_id is not None:
-        waiting.meet(project, "mend", now, request.mending_id)
+        waiting.complete_task(project, "mend", now, request.mending_id)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_alone(project, contract) and not payment_conditions.unasked(
         project, contract, now
     ):
         settlement_actions.all_asked(project, contract, now)
     for before in payment_queries.reversed_before(request):
-        waiting.meet(project, "request_again", now, before)
+        waiting.complete_task(project, "request_again", now, before)
     due = places.due_after(now, pack_of(project).verify_days)
     title = str(request.number)
-    waiting.begin(project, "verify_payment", "worker", now, due=due, ref_id=request.id, title=title)
+    waiting.open_task(project, "verify_payment", "worker", now, due=due, ref_id=request.id, title=title)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
@@ -157,7 +159,7 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     """A supervisor drawn for the project, or a worker, checked the request against the work and the invoice."""
     permit(by, "project.verify_payment", project.place_id, project.path)
     if by.holds(frozenset({"worker"}), project.path):
-        parties.require_apart(by, project)
+        parties.require_no_conflict_of_interest(by, project)
     else:
         parties.require_supervisor(by, project)
     require(by.id != request.requested_by, refusals.OWN_WORK)
@@ -165,11 +167,11 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     accounts.require_own_hand(by, now)
     PAYMENT.target(request.state, "verify")
     request.verified_by, request.verified_at = by.id, now
-    move(request, PAYMENT, "verify", by=by, at=now, project=project.id)
-    waiting.meet(project, "verify_payment", now, request.id)
+    apply_transition(request, PAYMENT, "verify", by=by, at=now, project=project.id)
+    waiting.complete_task(project, "verify_payment", now, request.id)
     due = max(request.due_at, places.due_after(now, pack_of(project).verify_days))
     title = str(request.number)
-    waiting.begin(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
+    waiting.open_task(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
@@ -189,22 +191,22 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     permit(by, "project.release_payment", project.place_id, project.path)
     require(request.state in queries.OPEN_PAYMENTS, WRONG_STATE, state=request.state, act="release")
     require(by.id not in (request.requested_by, request.verified_by), refusals.OWN_WORK)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     require_apart_from_payee(by, project, request, now)
     accounts.require_own_hand(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)
     budget.keep_shown(by, project, request, now)
     request.released_by, request.released_at = by.id, now
-    move(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
-    waiting.meet(project, "release_payment", now, request.id)
+    apply_transition(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
+    waiting.complete_task(project, "release_payment", now, request.id)
     known = {"title": project.title, "number": request.number, "amount": request.amount - request.withheld}
     words = (
-        say(PAYMENT_RELEASED_NET, **known, withheld=request.withheld)
+        build_message(PAYMENT_RELEASED_NET, **known, withheld=request.withheld)
         if request.withheld
-        else say(PAYMENT_RELEASED, **known)
+        else build_message(PAYMENT_RELEASED, **known)
     )
-    inbox.send([parties.payee(request)], words, url(project), now)
+    inbox.send_notification([parties.payee(request)], words, url(project), now)
     _pay(by, project, request, now)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
@@ -217,18 +219,22 @@ def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) ->
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "kind": request.kind,
         "number": request.number,
-        "released_by": person(names.get(by.id, "")),
-        "verified_by": person(names.get(request.verified_by or 0, "")),
+        "released_by": mark_person_name(names.get(by.id, "")),
+        "verified_by": mark_person_name(names.get(request.verified_by or 0, "")),
     }
     contract = db.session.get_one(Contract, request.contract_id)
     if contract.ended_at and request.mending_id is None:  # its firm may have signed again
         facts["contract"] = queries.contracts(project.id).index(contract) + 1
     known = {"code": project.code, "title": project.title, "amount": request.amount, "number": request.number}
     if request.kind in KEPT:
-        words = say(RETENTION if request.kind == "retention" else MENDED, **known)
+        words = build_message(RETENTION if request.kind == "retention" else MENDED, **known)
         funds.release_retention(by, project.subject, request.amount, request.id, words, facts, now)
         return
-    words = say(PAID, **known, withheld=request.withheld) if request.withheld else say(PAID_WHOLE, **known)
+    words = (
+        build_message(PAID, **known, withheld=request.withheld)
+        if request.withheld
+        else build_message(PAID_WHOLE, **known)
+    )
     funds.pay(by, project.subject, request.amount, request.withheld, request.id, words, facts, now)
 
 
@@ -241,11 +247,11 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
             parties.require_supervisor(by, project)
     require(reason.strip(), refusals.REASON_NEEDED)
     request.returned_reason = reason
-    move(request, PAYMENT, "return", by=by, at=now, project=project.id)
-    waiting.meet(project, "verify_payment", now, request.id)
-    waiting.meet(project, "release_payment", now, request.id)
-    words = say(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
-    inbox.send([parties.payee(request)], words, url(project), now)
+    apply_transition(request, PAYMENT, "return", by=by, at=now, project=project.id)
+    waiting.complete_task(project, "verify_payment", now, request.id)
+    waiting.complete_task(project, "release_payment", now, request.id)
+    words = build_message(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
+    inbox.send_notification([parties.payee(request)], words, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_alone(project, contract) and request.kind not in KEPT:
         settlement_actions.let_ask(project, contract, claims.claim(project, contract, now), now)

@@ -18,9 +18,9 @@ from micro_projects.execution.project.notifications import TO_PAY_BACK_REPLACED,
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没有挣得的预付款%(amount)s。")
 """As entries made earlier say it."""
@@ -54,13 +54,13 @@ def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Mo
     """An advance that was asked back is reversed: what the firm owes now. For nothing it is not waited for."""
     left = unearned(contract)
     if contract.ended_at is None:
-        found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaim = left
+        require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaim = left
     elif not left:
         owed = db.session.get_one(AdvanceOwed, contract.id)
         owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
     if not left:
-        waiting.meet(project, "reclaim", now, contract.id if contract.ended_at else 0)
+        waiting.complete_task(project, "reclaim", now, contract.id if contract.ended_at else 0)
     return left
 
 
@@ -86,33 +86,35 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
             recorded_by=None,
         )
     )
-    waiting.begin(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
-    words = say(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
-    inbox.send([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
+    waiting.open_task(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
+    words = build_message(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
+    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
 
 
 def record_advance(by: Actor, project: Project, now: datetime, contract_id: int | None = None) -> None:
     """Finance records that it came back; it goes to where the project's money came from."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
-    owed = found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
+    owed = require_found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
     contract = db.session.get_one(Contract, owed.contract_id)
     require_untied(by.id, contract.contractor_id, now)
     require_no_reversal(contract)
     amount = unearned(contract)
     owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
-    journal.write(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
-    waiting.meet(project, "reclaim", now, owed.contract_id)
+    journal.write_audit_entry(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
+    waiting.complete_task(project, "reclaim", now, owed.contract_id)
     signed = enumerate(queries.contracts(project.id), 1)  # a typed number may be given twice
     which, number = next((n, one.number) for n, one in signed if one.id == owed.contract_id)
-    words = say(CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount)
+    words = build_message(
+        CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount
+    )
     funds.reclaim(by, project.subject, amount, words, now, {"contract": which})
 
 
 def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
     """The contract of whose advance so much was recorded as paid back at that moment."""
     those = (one for one in queries.contracts(project_id) if _back_at(one) == at and unearned(one) == amount)
-    return found(next(those, None), refusals.NOTHING_TO_RECLAIM)
+    return require_found(next(those, None), refusals.NOTHING_TO_RECLAIM)
 
 
 def _back_at(contract: Contract) -> datetime | None:
@@ -132,8 +134,8 @@ def owe_again(contract_id: int, now: datetime) -> None:
         owed = db.session.get_one(AdvanceOwed, contract.id)
         owed.returned_at = owed.recorded_by = None
     else:
-        found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
+        require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
     db.session.flush()
     waiting.ask_for_another(project, "reclaim", "contractor", now, contract.id)
-    words = say(OWED_STILL, title=project.title, amount=unearned(contract))
-    inbox.send([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
+    words = build_message(OWED_STILL, title=project.title, amount=unearned(contract))
+    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], words, url(project), now)

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
@@ -31,7 +31,7 @@ class AdvanceOwed(Base):
 
 never_deleted("advance_owed")
 # What came back is owed again only once that very repayment is struck.
-guard(
+add_check_trigger(
     "advance_owed_fixed",
     "advance_owed",
     when="UPDATE",
@@ -44,7 +44,7 @@ guard(
     ),
 )
 # X3: it is owed under a contract that ended, and never more than its advance was.
-guard(
+add_check_trigger(
     "advance_owed_paid",
     "advance_owed",
     when="INSERT",

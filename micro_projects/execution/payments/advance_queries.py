@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from sqlalchemy import BigInteger, ColumnElement, func, select, type_coerce
 
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest
@@ -12,7 +12,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 
 def unearned_fen() -> ColumnElement[int]:
     """`advance_actions.unearned` of a `Contract` in a query; below zero where the firm had less than it earned."""
-    request = another(PaymentRequest, "advanced")
+    request = get_alias(PaymentRequest, "advanced")
     had = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
         request.contract_id == Contract.id, request.kind == "advance", request.state == "released"
     )

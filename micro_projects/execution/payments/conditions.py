@@ -30,7 +30,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refusal, Refused
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import fill, say
+from micro_projects.web.i18n.messages import build_message, format_message
 
 
 def to_request(
@@ -181,7 +181,9 @@ def taken_by(variation: Variation | None, milestone: Milestone) -> Money:
 
 def shown(condition: Condition) -> str:
     """A condition in the reader's language."""
-    return fill(_(condition.said), say(condition.said, **condition.facts).kept(), language())
+    return format_message(
+        _(condition.said), build_message(condition.said, **condition.facts).kept(), language()
+    )
 
 
 class InWords:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
 from micro_projects.db.indexes import index_of_given
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.project.machine import PAYMENT
@@ -110,14 +110,14 @@ class Reversal(Base):
     """Whether the money is back; not confirmed, the payment stands."""
     decided_reason: Mapped[str | None]
     reason_told: Mapped[str] = column_property(
-        telling.told_among(reason, "money.reverse", LogEntry.issued_at == decided_at)
+        telling.redact_column_among(reason, "money.reverse", LogEntry.issued_at == decided_at)
     )
 
 
-only_steps("payment_request", PAYMENT)
+enforce_transitions("payment_request", PAYMENT)
 for table in ("payment_request", "payment_reversal"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "payment_request_fixed",
     "payment_request",
     when="UPDATE",
@@ -130,7 +130,7 @@ guard(
     ),
 )
 # X7: an invoice is written by the firm that signed the contract, or that mends in its place (X11).
-guard(
+add_check_trigger(
     "payment_request_issuer",
     "payment_request",
     when="INSERT",
@@ -143,14 +143,14 @@ guard(
     ),
 )
 # X11: only what was kept back was invoiced before.
-guard(
+add_check_trigger(
     "payment_request_used_before",
     "payment_request",
     when="INSERT",
     sqlite_if="NEW.used_before AND NEW.kind <> 'retention'",
 )
 # X7: what was paid is taken back only once two people said that it came back, neither of whom paid it or was paid.
-guard(
+add_check_trigger(
     "payment_request_reversed",
     "payment_request",
     when="UPDATE",
@@ -160,7 +160,7 @@ guard(
         "AND b.confirmed AND b.decided_by NOT IN (OLD.released_by, OLD.requested_by))"
     ),
 )
-guard(
+add_check_trigger(
     "payment_reversal_starts",
     "payment_reversal",
     when="INSERT",
@@ -169,7 +169,7 @@ guard(
         "(SELECT 1 FROM payment_request r WHERE r.id = NEW.request_id AND r.state = 'released')"
     ),
 )
-guard(
+add_check_trigger(
     "payment_reversal_fixed",
     "payment_reversal",
     when="UPDATE",
@@ -179,7 +179,7 @@ guard(
     ),
 )
 # X7: nothing is paid for a milestone that is not verified.
-guard(
+add_check_trigger(
     "payment_request_milestone",
     "payment_request",
     when="UPDATE",
@@ -190,7 +190,7 @@ guard(
     ),
 )
 # X7: paid <= contracted + supplements, per project, before any posting is written.
-guard(
+add_check_trigger(
     "payment_request_within",
     "payment_request",
     when="UPDATE",
@@ -202,7 +202,7 @@ guard(
     ),
 )
 # X11: another firm gets no more for a defect than was decided.
-guard(
+add_check_trigger(
     "payment_request_mending",
     "payment_request",
     when="UPDATE",
@@ -214,7 +214,7 @@ guard(
     ),
 )
 # X11: nobody is paid out of what was kept back from another firm's contract.
-guard(
+add_check_trigger(
     "payment_request_own_retention",
     "payment_request",
     when="UPDATE",
@@ -227,7 +227,7 @@ guard(
     ),
 )
 # X7: until the acceptance has passed, as much of the plan as a delay can cost at most stays unpaid.
-guard(
+add_check_trigger(
     "payment_request_last_part",
     "payment_request",
     when="UPDATE",

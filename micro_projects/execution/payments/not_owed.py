@@ -7,7 +7,7 @@ from functools import cache
 from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
@@ -17,7 +17,7 @@ from micro_projects.execution.settlement.models import Termination
 @cache
 def not_owed() -> ColumnElement[bool]:
     """Of an advance's or a milestone's request. The journal's order says which came first, the end or the reversal."""
-    back, over = another(JournalEntry, "reversed"), another(JournalEntry, "over")
+    back, over = get_alias(JournalEntry, "reversed"), get_alias(JournalEntry, "over")
     after = exists().where(
         back.subject_id == PaymentRequest.id,
         back.act == "payment.reverse",

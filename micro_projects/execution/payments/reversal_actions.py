@@ -11,12 +11,12 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.rules import SHOWN_WITHIN, payment_code
 from micro_projects.execution.contracts.models import Contract
@@ -51,9 +51,9 @@ from micro_projects.execution.settlement.actions import let_ask
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 REVERSED = {
     "bank": N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回，钱还要付给承接单位。"),
@@ -104,15 +104,17 @@ def propose_reversal(
     )
     db.session.add(made)
     db.session.flush()
-    journal.write(by, "project.propose_reversal", project.ref, now, number=request.number, cause=cause)
+    journal.write_audit_entry(
+        by, "project.propose_reversal", project.ref, now, number=request.number, cause=cause
+    )
     due = places.due_after(now, pack_of(project).verify_days)
     title = str(request.number)
-    waiting.begin(project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title)
+    waiting.open_task(project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
     offices = {h.person_id for h in people.holders(project.path, now, ("finance", "officer"))}
-    words = say(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
+    words = build_message(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
     free = offices - waiting.apart_from(project, "confirm_reversal", request.id, now)
-    inbox.send(free, words, url(project), now)
+    inbox.send_notification(free, words, url(project), now)
     return made
 
 
@@ -157,8 +159,8 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
     before = claims.owed(contract)
     made.decided_by, made.decided_at, made.confirmed = by.id, now, True
-    move(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
-    waiting.meet(project, "confirm_reversal", now, request.id)
+    apply_transition(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
+    waiting.complete_task(project, "confirm_reversal", now, request.id)
     over = not kept and payment_conditions.is_alone(project, contract)
     spare = request.amount - (claims.owed(contract) - before) if over else ZERO
     words, facts = _in_words(project, request, made.cause, spare), _facts(project, request, made)
@@ -173,7 +175,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
         left = payment_conditions.unasked(project, contract, now)
         let_ask(project, contract, left, now, notifications.TO_ASK_LEFT)
     if spare:
-        words = say(TO_SOURCES, code=project.code, title=project.title, amount=spare)
+        words = build_message(TO_SOURCES, code=project.code, title=project.title, amount=spare)
         funds.give_back(by, project.subject, spare, words, now)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
@@ -187,12 +189,12 @@ def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Mone
         "number": request.number,
     }
     if request.kind in KEPT and cause == "mistake":
-        return say(REVERSED_KEPT, **known)
+        return build_message(REVERSED_KEPT, **known)
     if request.withheld:
-        return say(REVERSED_NET[cause], **known, withheld=request.withheld)
+        return build_message(REVERSED_NET[cause], **known, withheld=request.withheld)
     if spare and cause == "bank":
-        return say(REVERSED_UNEARNED, **known, unearned=spare)
-    return say((REVERSED if request.mending_id is None else REVERSED_MENDING)[cause], **known)
+        return build_message(REVERSED_UNEARNED, **known, unearned=spare)
+    return build_message((REVERSED if request.mending_id is None else REVERSED_MENDING)[cause], **known)
 
 
 def _owes_less(
@@ -201,13 +203,13 @@ def _owes_less(
     """The firm hears what it still has to pay back, or what it may ask for."""
     known: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
-        words = say(notifications.OWES_LESS, **known, owed=owed)
+        words = build_message(notifications.OWES_LESS, **known, owed=owed)
     elif left := payment_conditions.unasked(project, contract, now):
         let_ask(project, contract, left, now)
-        words = say(notifications.OWES_NOTHING_MAY_ASK, **known, left=left)
+        words = build_message(notifications.OWES_NOTHING_MAY_ASK, **known, left=left)
     else:
-        words = say(notifications.OWES_NOTHING, **known)
-    inbox.send([parties.payee(request)], words, url(project), now)
+        words = build_message(notifications.OWES_NOTHING, **known)
+    inbox.send_notification([parties.payee(request)], words, url(project), now)
 
 
 def decline_reversal(
@@ -219,19 +221,19 @@ def decline_reversal(
     require(reason.strip(), refusals.REASON_NEEDED)
     made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason
     db.session.flush()
-    journal.write(by, "project.decline_reversal", project.ref, now, number=request.number)
-    waiting.meet(project, "confirm_reversal", now, request.id)
+    journal.write_audit_entry(by, "project.decline_reversal", project.ref, now, number=request.number)
+    waiting.complete_task(project, "confirm_reversal", now, request.id)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
-    words = say(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
-    inbox.send([made.proposed_by], words, f"{url(project)}/payments/{request.number}", now)
+    words = build_message(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
+    inbox.send_notification([made.proposed_by], words, f"{url(project)}/payments/{request.number}", now)
 
 
 def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> Reversal:
     """The reversal that waits, when `by` may decide it: they had no hand in it, and might have paid it."""
-    made = found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
+    made = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(made.decided_at is None, refusals.NO_REVERSAL)
     require(not payment_queries.had_a_hand(by.person_id, request, made), refusals.REVERSAL_SAME_PERSON)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     require_apart_from_payee(by, project, request, now)
     return made
 
@@ -240,10 +242,12 @@ def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None
     if request.mending_id is None:  # who mends has a time of its own (`retention_queries.standings`)
         due = now + timedelta(days=pack_of(project).pay_days)
         title = str(request.number)
-        waiting.begin(project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title)
+        waiting.open_task(
+            project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title
+        )
     sent = request.amount - request.withheld
-    words = say(PAYMENT_REVERSED, title=project.title, number=request.number, amount=sent)
-    inbox.send([parties.payee(request)], words, url(project), now)
+    words = build_message(PAYMENT_REVERSED, title=project.title, number=request.number, amount=sent)
+    inbox.send_notification([parties.payee(request)], words, url(project), now)
 
 
 def _facts(project: Project, request: PaymentRequest, made: Reversal) -> dict[str, Any]:
@@ -255,10 +259,10 @@ def _facts(project: Project, request: PaymentRequest, made: Reversal) -> dict[st
     }
     return {
         "cause": made.cause,
-        "confirmed_by": person(names.get(made.decided_by or 0, "")),
+        "confirmed_by": mark_person_name(names.get(made.decided_by or 0, "")),
         "hands": parties.hands(project, three),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "number": request.number,
-        "proposed_by": person(names.get(made.proposed_by, "")),
-        "reason": said(made.reason),
+        "proposed_by": mark_person_name(names.get(made.proposed_by, "")),
+        "reason": mark_user_text(made.reason),
     }

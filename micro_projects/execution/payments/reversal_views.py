@@ -13,11 +13,11 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
 from micro_projects.execution.payments.rules import causes
 from micro_projects.execution.project import queries, refusals
-from micro_projects.execution.project.answering import answer, as_shown
+from micro_projects.execution.project.answering import as_shown, handle_project_form
 from micro_projects.execution.project.forms import Confirm, Reason, Reverse
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 
 
 @bp.route("/projects/<code>/payments/<int:number>/reverse", methods=["GET", "POST"])
@@ -29,12 +29,12 @@ def reverse(code: str, number: int) -> Any:
     require(one.state == "released", refusals.NOT_RELEASED)
     by_payee = causes(one.kind)["mistake"]
     form.cause.choices = [Reverse.BY_BANK, SelectChoice("mistake", _(by_payee))]
-    return answer(
+    return handle_project_form(
         project,
         "project.propose_reversal",
         form,
         lambda at: payment_reversal_actions.propose_reversal(
-            me(), project, one, form.cause.data, form.reason.data or "", at
+            get_actor(), project, one, form.cause.data, form.reason.data or "", at
         ),
         title=_("冲回第%(n)d号付款", n=number),
         lede=_("钱已经回到账上时办理。再由另一个人看过账户、确认以后，账目才改，并公开。"),
@@ -50,14 +50,14 @@ def confirm_reversal(code: str, number: int) -> Any:
     project, form = queries.project(code), Confirm()
     one = queries.payment(project.id, number)
     reversal = payment_queries.reversal(one.id)
-    return answer(
+    return handle_project_form(
         project,
         "project.confirm_reversal",
         form,
         as_shown(
             reversal,
             lambda: payment_queries.reversal(one.id),
-            lambda at: payment_reversal_actions.confirm_reversal(me(), project, one, at),
+            lambda at: payment_reversal_actions.confirm_reversal(get_actor(), project, one, at),
         ),
         title=_("确认第%(n)d号付款已经冲回", n=number),
         template="execution/payments/reversal.html",
@@ -74,7 +74,7 @@ def decline_reversal(code: str, number: int) -> Any:
     """The money is not there."""
     project, form = queries.project(code), Reason()
     one = queries.payment(project.id, number)
-    return answer(
+    return handle_project_form(
         project,
         "project.confirm_reversal",
         form,
@@ -82,7 +82,7 @@ def decline_reversal(code: str, number: int) -> Any:
             payment_queries.reversal(one.id),
             lambda: payment_queries.reversal(one.id),
             lambda at: payment_reversal_actions.decline_reversal(
-                me(), project, one, form.reason.data or "", at
+                get_actor(), project, one, form.reason.data or "", at
             ),
         ),
         title=_("钱没有回到账上"),

@@ -30,7 +30,7 @@ from micro_projects.execution.project import (
     rules,
     waiting,
 )
-from micro_projects.execution.project.answering import answer, keep
+from micro_projects.execution.project.answering import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Project
@@ -41,8 +41,8 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
 
@@ -51,7 +51,7 @@ from micro_projects.web.preview import publish
 @allow("project.read")
 def payments(code: str) -> Any:
     """Every request to be paid, in order."""
-    whole, after = page_queries.whole(code), paging.after_id()
+    whole, after = page_queries.load_project_page(code), paging.after_id()
     rows = page_queries.payments(whole.project.id, after, paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.request.number)
     here = url_for("projects.payments", code=code)
@@ -71,8 +71,8 @@ def payments(code: str) -> Any:
 @allow("project.read")
 def payment(code: str, number: int) -> Any:
     """A request with every condition, met or not."""
-    by = me_or_none()
-    whole = page_queries.whole(code, by.id if by else 0)
+    by = get_actor_or_none()
+    whole = page_queries.load_project_page(code, by.id if by else 0)
     line = page_queries.payment(whole.project.id, number)
     classify = may(by, "project.classify", whole.project.place_id, whole.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
@@ -93,8 +93,8 @@ def payment(code: str, number: int) -> Any:
         codes=budget.of_payment(whole.project, line.request) if classify else None,
         reversal=reversal,
         stands_aside=lambda: (
-            "admin" in me().roles
-            or me().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())
+            "admin" in get_actor().roles
+            or get_actor().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())
         ),
         may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
         states=PAYMENT_STATES,
@@ -104,7 +104,7 @@ def payment(code: str, number: int) -> Any:
     )
 
 
-def _may_open(whole: page_queries.Whole, request: PaymentRequest, by: Actor) -> bool:
+def _may_open(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
     """The invoice: the offices, and who speaks for its firm now."""
     if by.holds(READERS, whole.project.path):
         return True
@@ -116,7 +116,7 @@ def _may_open(whole: page_queries.Whole, request: PaymentRequest, by: Actor) -> 
     return by.id == parties.payee(request)
 
 
-def _buttons(whole: page_queries.Whole, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:
+def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:
     """Whether the reader carries a request on or sends it back; why not, where they stand aside."""
     project = whole.project
 
@@ -136,7 +136,7 @@ def _buttons(whole: page_queries.Whole, request: PaymentRequest, by: Actor | Non
         require(not whole.stands_aside, refusals.HAS_INTEREST)
         payment_actions.require_apart_from_payee(by, project, request, now())
     except Refused as refused:
-        return {"returns": returns, "aside": lines(refused)}
+        return {"returns": returns, "aside": format_refusal_lines(refused)}
     return {"returns": returns, "carries": True}
 
 
@@ -146,7 +146,7 @@ def _conditions(
     """Each condition as people read it; none once it is paid or sent back."""
     if request.state not in queries.OPEN_PAYMENTS:
         return []
-    by = me_or_none()  # whether somebody had a hand in it matters to those who could release it
+    by = get_actor_or_none()  # whether somebody had a hand in it matters to those who could release it
     finance = by if may(by, "project.release_payment", project.place_id, project.path) else None
     conditions = payment_conditions.to_release(project, request, finance, now(), buyer)
     return [
@@ -164,7 +164,7 @@ def _conditions(
 def request_payment(code: str) -> Any:
     """Ask to be paid."""
     project = queries.project(code)
-    firm = award_queries.contractor_of(me().id)
+    firm = award_queries.contractor_of(get_actor().id)
     signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
     mendings = retention_queries.of_firm(project.id, firm.id) if firm else []
     payable = [*_under_each(project, signed), *_for_mending(project, mendings)]
@@ -188,13 +188,15 @@ def request_payment(code: str) -> Any:
         kind, _colon, number = form.what.data.partition("@")[0].partition(":")
         mending = next((row for row in mendings if kind == "mending" and str(row.id) == number), None)
         one = queries.milestone_of(under.id, int(number)) if under and kind == "milestone" else None
-        file_id = keep(project, form.invoice.prepared, form.number.data or _("发票"), at, public=False)
+        file_id = attach_project_file(
+            project, form.invoice.prepared, form.number.data or _("发票"), at, public=False
+        )
         amount, invoice = form.amount.data or ZERO, (form.issuer.data, form.number.data or "")
         payment_actions.request_payment(
-            me(), project, kind, one, amount, invoice, at, file_id, mending, form.details(), under
+            get_actor(), project, kind, one, amount, invoice, at, file_id, mending, form.details(), under
         )
 
-    return answer(
+    return handle_project_form(
         project,
         "project.request_payment",
         form,
@@ -272,7 +274,7 @@ def verify_payment(code: str, number: int) -> Any:
     project = queries.project(code)
     one = queries.payment(project.id, number)
     with publish() as at:
-        payment_actions.verify_payment(me(), project, one, at)
+        payment_actions.verify_payment(get_actor(), project, one, at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -283,7 +285,7 @@ def release_payment(code: str, number: int) -> Any:
     project = queries.project(code)
     one = queries.payment(project.id, number)
     with publish() as at:
-        payment_actions.release_payment(me(), project, one, at)
+        payment_actions.release_payment(get_actor(), project, one, at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -293,11 +295,11 @@ def return_payment(code: str, number: int) -> Any:
     """Back to the contractor, with a reason."""
     project, form = queries.project(code), Reason()
     one = queries.payment(project.id, number)
-    return answer(
+    return handle_project_form(
         project,
         "project.return_payment",
         form,
-        lambda at: payment_actions.return_payment(me(), project, one, form.reason.data or "", at),
+        lambda at: payment_actions.return_payment(get_actor(), project, one, form.reason.data or "", at),
         title=_("退回第%(n)d号请款", n=number),
         lede=_("退回后承接单位可以改好重新提交，发票可以再用。"),
         label=_("退回"),

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
@@ -28,9 +28,9 @@ from micro_projects.execution.project.parties import firm_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 INVITATION = N_("项目%(code)s“%(title)s”邀请报价，至少%(need)d家，%(opens)s截止并当众开启。")
 
@@ -48,8 +48,8 @@ def procure(
     `papers` are files to quote by: a key of `rules.PAPERS` and the file's id.
     """
     permit(by, "project.procure", project.place_id, project.path)
-    move(project, MACHINE, "procure", by=by, at=now)
-    waiting.meet(project, "procure", now)
+    apply_transition(project, MACHINE, "procure", by=by, at=now)
+    waiting.complete_task(project, "procure", now)
     return _invite(by, project, text, opens_at, 1, now, papers or {})
 
 
@@ -69,7 +69,7 @@ def reinvite(
     before = award_queries.procurement(project.id)
     require(before is None or before.opened_at is not None, refusals.NOT_OPENED)
     require(may_reinvite(before), refusals.ALREADY_REINVITED)
-    waiting.meet(project, "award", now)
+    waiting.complete_task(project, "award", now)
     kept = {one.what: one.file.id for one in papers_that_hold(before)}
     return _invite(by, project, text, opens_at, _next_attempt(before), now, {**kept, **(papers or {})})
 
@@ -158,10 +158,14 @@ def _invite(
         for what, file in papers.items()
     )
     db.session.flush()
-    journal.write(by, "project.invite", project.ref, now, number=invitation.number, method=how)
-    waiting.begin(project, "open", "officer", now, due=opens_at + timedelta(days=1))
-    inbox.send(_invited(project, now), say(INVITED, title=project.title, at=opens_at), url(project), now)
-    words = say(INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at)
+    journal.write_audit_entry(by, "project.invite", project.ref, now, number=invitation.number, method=how)
+    waiting.open_task(project, "open", "officer", now, due=opens_at + timedelta(days=1))
+    inbox.send_notification(
+        _invited(project, now), build_message(INVITED, title=project.title, at=opens_at), url(project), now
+    )
+    words = build_message(
+        INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at
+    )
     facts = {"attempt": attempt, "method": how, "opens_at": opens_at.isoformat(), "text": text}
     hashes = {"documents": [one.file.sha256.hex() for one in papers_of(invitation)]} if papers else {}
     disclose(project, "invite", words, now, facts | hashes)
@@ -179,10 +183,10 @@ def restored(since: datetime, now: datetime) -> None:
     for project, invitation in open_at(since):
         facts = {"title": project.title, "since": {"moment": since.isoformat()}}
         if now < invitation.opens_at and keys.pairs().private(invitation.public_key) is not None:
-            words = say(QUOTE_AGAIN, **facts, at=invitation.opens_at)
+            words = build_message(QUOTE_AGAIN, **facts, at=invitation.opens_at)
         else:
-            words = say(QUOTATIONS_LOST, **facts)
-        inbox.send(_invited(project, now), words, url(project), now, at_once=True)
+            words = build_message(QUOTATIONS_LOST, **facts)
+        inbox.send_notification(_invited(project, now), words, url(project), now, at_once=True)
 
 
 def require_can_quote(
@@ -222,7 +226,7 @@ def quote(
     quotation.sealed, quotation.receipt = sealing.seal(invitation.public_key, said), said.receipt()
     quotation.at, quotation.withdrawn_at = now, None
     db.session.flush()
-    journal.write(by, "project.quote", project.ref, now, number=invitation.number)
+    journal.write_audit_entry(by, "project.quote", project.ref, now, number=invitation.number)
     return quotation
 
 
@@ -241,11 +245,11 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     assert quotation is not None
     quotation.sealed, quotation.withdrawn_at = None, now
     db.session.flush()
-    journal.write(by, "project.withdraw_quotation", project.ref, now, number=invitation.number)
+    journal.write_audit_entry(by, "project.withdraw_quotation", project.ref, now, number=invitation.number)
 
 
 def _running(project: Project, now: datetime, over: Refusal = refusals.QUOTING_OVER) -> Procurement:
-    invitation = found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
+    invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at
     require(in_time, over, at=invitation.opens_at)
     return invitation

@@ -26,9 +26,9 @@ from micro_projects.execution.project.notifications import AWARDED, NOT_AWARDED,
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 AWARD = N_(
     "项目%(code)s“%(title)s”拟由%(firm)s承接，报价%(amount)s。任何供应商或受影响的人都可以在公示期内提出异议。"
@@ -45,13 +45,13 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    invitation = found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
+    invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is not None, refusals.NOT_OPENED)
     require(invitation.void_at is None, refusals.INVITATION_VOID)
     quoted = award_queries.quotations(invitation.id)
     require(quoted, refusals.NO_QUOTATION)
     chosen = next((row for row in quoted if row[1].id == contractor_id), None)
-    quotation, firm = found(chosen, refusals.NO_QUOTATION)
+    quotation, firm = require_found(chosen, refusals.NO_QUOTATION)
     require(quotation.id not in procurement_queries.awarded_before(invitation.id), refusals.AWARD_FELL)
     require_not_suspended(firm, now)
     require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
@@ -69,11 +69,11 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     needed = rules.reason_needed(invitation.method, have, invitation.need, lowest)
     require(not needed or reason.strip(), refusals.REASON_NEEDED)
     made = _award(by, project, quotation, amount, reason, now)
-    waiting.meet(project, "award", now)
-    inbox.send([firm.person_id], say(AWARDED, title=project.title), url(project), now)
+    waiting.complete_task(project, "award", now)
+    inbox.send_notification([firm.person_id], build_message(AWARDED, title=project.title), url(project), now)
     others = [one.person_id for _, one in quoted if one.person_id != firm.person_id]
-    words = say(NOT_AWARDED, title=project.title, firm=firm.name)
-    inbox.send(others, words, f"{url(project)}/procurement", now, at_once=True)
+    words = build_message(NOT_AWARDED, title=project.title, firm=firm.name)
+    inbox.send_notification(others, words, f"{url(project)}/procurement", now, at_once=True)
     _post_award(by, project, made, quoted, ties, now)
     return made
 
@@ -106,7 +106,9 @@ def _award(
     )
     db.session.add(made)
     db.session.flush()
-    journal.write(by, "project.award", project.ref, now, contractor=made.contractor_id, fen=amount.fen)
+    journal.write_audit_entry(
+        by, "project.award", project.ref, now, contractor=made.contractor_id, fen=amount.fen
+    )
     return made
 
 
@@ -121,7 +123,7 @@ def _post_award(
 ) -> None:
     firms = [firm for _, firm in quoted]
     firm = next(one for one in firms if one.id == made.contractor_id)
-    words = say(AWARD, code=project.code, title=project.title, firm=firm.name, amount=made.amount)
+    words = build_message(AWARD, code=project.code, title=project.title, firm=firm.name, amount=made.amount)
     facts = {
         "contractor": {"credit_code": firm.credit_code, "name": firm.name},
         "fen": made.amount.fen,
@@ -156,13 +158,13 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     if outcome == "fact":
         quoted = award_queries.quotations(invitation.id)
         ties = note_ties(project, invitation, [firm for _, firm in quoted], now)
-        waiting.meet(project, "contract", now)
+        waiting.complete_task(project, "contract", now)
         _post_award(by, project, made, quoted, ties, now, notice)
         return
     if outcome == "procedure":
         invitation.void_at, invitation.void_why = now, outcome
     cancel_award(by, project, made, notice.code, now)
-    words = say(CANCELLED_FOR_GOOD if over else CANCELLED, code=project.code, title=project.title)
+    words = build_message(CANCELLED_FOR_GOOD if over else CANCELLED, code=project.code, title=project.title)
     disclose(project, "award_cancelled", words, now, {"outcome": outcome})
 
 
@@ -174,8 +176,8 @@ def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
         return False
     firm = db.session.get_one(Contractor, made.contractor_id)
     cancel_award(by, project, made, procurement_rules.FIRM_SUSPENDED, now)
-    words = say(DROPPED, code=project.code, title=project.title, firm=firm.name)
-    inbox.send([firm.person_id, made.by_id], words, f"{url(project)}/procurement", now)
+    words = build_message(DROPPED, code=project.code, title=project.title, firm=firm.name)
+    inbox.send_notification([firm.person_id, made.by_id], words, f"{url(project)}/procurement", now)
     disclose(project, "award_cancelled", words, now, {"outcome": procurement_rules.FIRM_SUSPENDED})
     return True
 
@@ -191,7 +193,7 @@ def _standing_invitation(project: Project, notice: Notice) -> Procurement | None
 def _void(project: Project, invitation: Procurement, now: datetime) -> None:
     invitation.void_at, invitation.void_why = now, "procedure"
     db.session.flush()
-    words = say(VOID, code=project.code, title=project.title, number=invitation.number)
+    words = build_message(VOID, code=project.code, title=project.title, number=invitation.number)
     disclose(project, "quotations_void", words, now, {"number": invitation.number, "why": "procedure"})
 
 
@@ -199,9 +201,9 @@ def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: dat
     """The award falls; the officer awards another quotation or invites anew."""
     made.cancelled_at, made.cancelled_reason = now, reason
     db.session.flush()
-    journal.write(by, "project.cancel_award", project.ref, now, award=made.id)
-    waiting.meet(project, "contract", now)
+    journal.write_audit_entry(by, "project.cancel_award", project.ref, now, award=made.id)
+    waiting.complete_task(project, "contract", now)
     if project.state != "terminated":
-        waiting.begin(
+        waiting.open_task(
             project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days)
         )

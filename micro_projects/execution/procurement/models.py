@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -45,7 +45,7 @@ class Procurement(Base):
     void_why: Mapped[str | None]
     """Why nothing can be awarded by it; a key of `rules.VOID`."""
     text_told: Mapped[str] = column_property(
-        telling.told(text, "project", project_id, "project.invite", "facts", at=invited_at)
+        telling.redact_column(text, "project", project_id, "project.invite", "facts", at=invited_at)
     )
 
 
@@ -94,7 +94,7 @@ class Quotation(Base):
     at: Mapped[datetime]
     withdrawn_at: Mapped[datetime | None]
     text_told: Mapped[str | None] = column_property(
-        telling.told(
+        telling.redact_column(
             text, "project", telling.through(Procurement.project_id, procurement_id), "project.opened", "said"
         )
     )
@@ -148,7 +148,7 @@ class Award(Base):
     cancelled_at: Mapped[datetime | None]
     cancelled_reason: Mapped[str | None]
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "notice.E1", "facts", at=at)
+        telling.redact_column(reason, "project", project_id, "notice.E1", "facts", at=at)
     )
 
 
@@ -157,7 +157,7 @@ for table in ("procurement", "quotation", "award"):
 append_only("bidder_tie")
 append_only("procurement_file")
 # Nobody hurries an opening, or asks for something else once firms have quoted.
-guard(
+add_check_trigger(
     "procurement_fixed",
     "procurement",
     when="UPDATE",
@@ -168,7 +168,7 @@ guard(
         "OR (OLD.opened_at IS NOT NULL AND COALESCE(NEW.opened_at <> OLD.opened_at, 1=1))"
     ),
 )
-guard(
+add_check_trigger(
     "procurement_file_first",
     "procurement_file",
     when="INSERT",
@@ -176,14 +176,14 @@ guard(
 )
 _INVITED = "EXISTS (SELECT 1 FROM procurement p WHERE p.id = NEW.procurement_id AND {when})"
 _TOO_LATE = _INVITED.format(when="(p.opened_at IS NOT NULL OR {at} >= p.opens_at)")
-guard(
+add_check_trigger(
     "quotation_in_time",
     "quotation",
     when="INSERT",
     sqlite_if="NEW.sealed IS NULL OR " + _TOO_LATE.format(at="NEW.at"),
 )
 # Replaced or withdrawn until the opening; in clear only by it, as it was sealed; then never again.
-guard(
+add_check_trigger(
     "quotation_sealed",
     "quotation",
     when="UPDATE",
@@ -197,7 +197,7 @@ guard(
         + ")"
     ),
 )
-guard(
+add_check_trigger(
     "award_fixed",
     "award",
     when="UPDATE",
@@ -207,7 +207,7 @@ guard(
     ),
 )
 # What is awarded was quoted, by that firm, for that project, and opened.
-guard(
+add_check_trigger(
     "award_quoted",
     "award",
     when="INSERT",
@@ -218,14 +218,14 @@ guard(
     ),
 )
 # Whose award fell is not chosen again by the same quotation.
-guard(
+add_check_trigger(
     "award_once",
     "award",
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM award a WHERE a.quotation_id = NEW.quotation_id)",
 )
 # Nobody awards to a firm they are tied to.
-guard(
+add_check_trigger(
     "award_tied",
     "award",
     when="INSERT",
@@ -240,12 +240,12 @@ _SUSPENDED = (
     "EXISTS (SELECT 1 FROM suspension s WHERE s.contractor_id = NEW.contractor_id AND s.state = 'imposed' "
     "AND s.begins_at <= NEW.at AND s.ends_at > NEW.at)"
 )
-guard("quotation_suspended", "quotation", when="INSERT", sqlite_if=_SUSPENDED)
-guard(
+add_check_trigger("quotation_suspended", "quotation", when="INSERT", sqlite_if=_SUSPENDED)
+add_check_trigger(
     "quotation_suspended_again",
     "quotation",
     when="UPDATE",
     columns="sealed",
     sqlite_if="NEW.sealed IS NOT NULL AND " + _SUSPENDED,
 )
-guard("award_suspended", "award", when="INSERT", sqlite_if=_SUSPENDED)
+add_check_trigger("award_suspended", "award", when="INSERT", sqlite_if=_SUSPENDED)

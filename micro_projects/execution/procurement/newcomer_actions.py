@@ -13,7 +13,7 @@ from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.db.expressions import starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement, Quotation
 from micro_projects.execution.project import queries, waiting
@@ -38,8 +38,8 @@ def compare(holding: RoleHolding, now: datetime) -> None:
     known = {tuple(row) for row in db.session.execute(found.filter_by(person_id=who, role=role))}
     new = {(one, firm, tie.why) for tie in ties for one, firm in won if firm == tie.firm} - known
     if new:
-        rows = [(*row, who, role, bulk.stored(now)) for row in sorted(new)]
-        bulk.put(BidderTie, "procurement_id contractor_id why person_id role at", rows)
+        rows = [(*row, who, role, bulk.encode_instant(now)) for row in sorted(new)]
+        bulk.insert_rows(BidderTie, "procurement_id contractor_id why person_id role at", rows)
         _ask_for_another(role, {row[0] for row in new}, now)
 
 
@@ -80,7 +80,7 @@ def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
 @built_once
 def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]:
     """Those first for which the office has nobody who was not found tied."""
-    above = another(Place, "above")
+    above = get_alias(Place, "above")
     tied = exists().where(
         BidderTie.person_id == RoleHolding.person_id, BidderTie.procurement_id == Procurement.id
     )

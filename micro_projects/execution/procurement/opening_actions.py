@@ -9,7 +9,7 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement import keys, sealing, tie_queries
 from micro_projects.execution.procurement import queries as procurement_queries
@@ -23,9 +23,9 @@ from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("项目%(code)s“%(title)s”开启报价，共%(count)d份。")
 OPENED_TIED = N_(
@@ -38,7 +38,7 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     """All at once, not before the time named in the invitation; if one cannot be read, none is."""
     permit(by, "project.open_quotations", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
-    invitation = found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
+    invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)
     require(now >= invitation.opens_at, refusals.NOT_YET_OPEN, at=invitation.opens_at)
     quoted = procurement_queries.sealed(invitation.id)
@@ -46,14 +46,22 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     invitation.opened_at, invitation.opened_by = now, by.id
     db.session.flush()
     keys.destroy_once_opened(invitation.public_key)
-    waiting.meet(project, "open", now)
-    waiting.begin(project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days))
-    journal.write(by, "project.open_quotations", project.ref, now, count=len(quoted))
+    waiting.complete_task(project, "open", now)
+    waiting.open_task(
+        project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days)
+    )
+    journal.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quoted))
     if read is None:
         invitation.void_at, invitation.void_why = now, "unreadable"
         db.session.flush()
         facts = {"number": invitation.number, "why": invitation.void_why}
-        disclose(project, "quotations_void", say(VOID, code=project.code, title=project.title), now, facts)
+        disclose(
+            project,
+            "quotations_void",
+            build_message(VOID, code=project.code, title=project.title),
+            now,
+            facts,
+        )
         return invitation
     for (quotation, _), one in zip(quoted, read, strict=True):
         quotation.sealed, quotation.salt = None, one.salt
@@ -95,7 +103,7 @@ def _disclose(
                 "name": names[one.contractor],
                 "receipt": one.receipt(),
                 "salt": one.salt,
-                "text": said(one.text),
+                "text": mark_user_text(one.text),
             }
             for one in sorted(read, key=lambda one: one.fen)
         ],
@@ -104,7 +112,11 @@ def _disclose(
     words = OPENED if independent == len(firms) else OPENED_TIED
     known = {"code": project.code, "title": project.title, "count": len(firms), "independent": independent}
     disclose(
-        project, "opened", say(words, **{k: v for k, v in known.items() if f"%({k})" in words}), now, facts
+        project,
+        "opened",
+        build_message(words, **{k: v for k, v in known.items() if f"%({k})" in words}),
+        now,
+        facts,
     )
 
 
@@ -145,7 +157,7 @@ def tie_facts(found_: Sequence[Tie], firms: Sequence[Contractor]) -> list[dict[s
         if tie.other is not None
         else {
             "name": called[tie.firm],
-            "person": person(names.get(tie.person or 0, "")),
+            "person": mark_person_name(names.get(tie.person or 0, "")),
             "role": tie.role,
             "why": tie.why,
         }

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, Select, case, func, or_, select
 
 from micro_projects.community.files.models import File
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution.contracts.models import Contract, Variation
@@ -138,9 +138,9 @@ def replaced(procurement_id: int) -> set[int]:
 
 def rest_for(invitation: Procurement) -> Money | None:
     """What a project had for the rest of its work when another firm was looked for; None: it was for the whole."""
-    debit = another(LedgerAccount, "debit")
+    debit = get_alias(LedgerAccount, "debit")
     inward = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
-    credit = another(LedgerAccount, "credit")
+    credit = get_alias(LedgerAccount, "credit")
     query = (
         select(func.sum(inward), func.count().filter(Posting.act == "replace"))
         .join(debit, debit.id == Posting.debit_id)

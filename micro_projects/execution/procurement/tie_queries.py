@@ -52,7 +52,10 @@ def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
 def overseers(project: Project, now: datetime) -> list[Overseer]:
     """Officers, workers and finance there or named for later, the authors, supervisors drawn, members in office."""
     today = now.astimezone(ZONE).date()
-    roles = [(row[0], row[1]) for row in db.session.execute(*_offices(people.above(project.path), today))]
+    roles = [
+        (row[0], row[1])
+        for row in db.session.execute(*_offices(people.list_ancestor_paths(project.path), today))
+    ]
     authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id))}
     roles += [("author", person_id) for person_id in sorted(authors)]
     roles += [("supervisor", person_id) for person_id in sorted(parties.supervisors(project))]

@@ -24,7 +24,7 @@ from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.models import Procurement, Quotation
 from micro_projects.execution.project import asked_queries, award_queries, page_queries, queries, refusals
 from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import answer, keep
+from micro_projects.execution.project.answering import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO, Money
@@ -32,22 +32,22 @@ from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.withheld import told_text
+from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE, last_minute
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import BACK, SEEN
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/projects/<code>/procurement")
 @allow("project.read")
 def procurement(code: str) -> Any:
     """The invitation, and once opened every quotation beside the others."""
-    by = me_or_none()
-    whole = page_queries.whole(code, by.id if by else 0)
+    by = get_actor_or_none()
+    whole = page_queries.load_project_page(code, by.id if by else 0)
     project, invitation = whole.project, whole.procurement
     compared = procurement_pages.comparison(invitation)
     winner = whole.contractor.name if whole.contractor else ""
@@ -67,7 +67,7 @@ def procurement(code: str) -> Any:
         paper_names=procurement_rules.PAPERS,
         changing=None if whole.award or project.state != "procuring" else queries.open_variation(project.id),
         may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
-        barred=lambda: whole.stands_aside or firm_queries.own_suspended_until(me().id, now()),
+        barred=lambda: whole.stands_aside or firm_queries.own_suspended_until(get_actor().id, now()),
         share_of=procurement_pages.share_of,
         record_of=procurement_pages.record_of,
         may=lambda name: may(by, name, project.place_id, project.path),
@@ -82,12 +82,12 @@ def procure(code: str) -> Any:
     project = queries.project(code)
     pack, form = pack_of(project), _invitation(project)
     amount, single = procurement_actions.money(project), procurement_actions.method(project) == "single"
-    return answer(
+    return handle_project_form(
         project,
         "project.procure",
         form,
         lambda at: procurement_actions.procure(
-            me(), project, form.text.data or "", form.when(), at, _papers(project, form, at)
+            get_actor(), project, form.text.data or "", form.when(), at, _papers(project, form, at)
         ),
         files=True,
         title=_("邀请报价"),
@@ -108,7 +108,7 @@ def _invitation(project: Project) -> Invite:
     """Begins with what firms were asked before, else with what the residents resolved."""
     before, pack = award_queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
-    text = or_blank(before.text_told if before else told_text(resolved).wish if resolved else "")
+    text = or_blank(before.text_told if before else redact_version(resolved).wish if resolved else "")
     if before is None and procurement_actions.method(project) == "single":
         why = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(pack.quotations_from))
         text = f"{text}\n{why}"
@@ -120,7 +120,9 @@ def _papers(project: Project, form: Invite, at: datetime) -> dict[str, int]:
     """What was attached, kept within the act: everybody may have it."""
     kept = {}
     for what, prepared in form.papers().items():
-        file = keep(project, prepared, f"{project.title}：{procurement_rules.PAPERS[what]}", at)
+        file = attach_project_file(
+            project, prepared, f"{project.title}：{procurement_rules.PAPERS[what]}", at
+        )
         assert file is not None
         kept[what] = file
     return kept
@@ -137,12 +139,12 @@ def reinvite(code: str) -> Any:
     lede = _("家数不足或报价太高时，可以再邀请一次；第二次有一家以上就可以写明理由确定。")
     if before is not None and procurement_actions.cut_short(before):
         lede += " " + _("上一次报价期间有工作日改为放假，各单位的时间不够，那一次不计入邀请次数。")
-    return answer(
+    return handle_project_form(
         project,
         "project.reinvite",
         form,
         lambda at: procurement_actions.reinvite(
-            me(), project, form.text.data or "", form.when(), at, _papers(project, form, at)
+            get_actor(), project, form.text.data or "", form.when(), at, _papers(project, form, at)
         ),
         files=True,
         title=_("再邀请一次"),
@@ -159,12 +161,12 @@ def quote(code: str) -> Any:
 
     Nothing of it is kept: the pages carry it from one press to the next, and no answer to a POST is stored.
     """
-    project, form, by = queries.project(code), Quote(), me()
+    project, form, by = queries.project(code), Quote(), get_actor()
     require(may(by, "project.quote", project.place_id, project.path), NOT_ALLOWED)
     require(project.state == "procuring", WRONG_STATE)
     invitation, firm = award_queries.procurement(project.id), award_queries.contractor_of(by.id)
     own = procurement_queries.of_bidder(by, invitation)
-    shows(_which(invitation))
+    record_version(_which(invitation))
     known: dict[str, Any] = {
         "project": project,
         "code": code,
@@ -190,11 +192,11 @@ def quote(code: str) -> Any:
             require_unchanged(_which(invitation))
             procurement_actions.require_can_quote(by, project, amount, days, now())
             return _look_through(known, amount, own)
-        with act() as at:
+        with begin_write() as at:
             require_unchanged(_which(award_queries.procurement(project.id)))
             sealed = procurement_actions.quote(by, project, amount, days, text, at, request.form[SEEN])
     except Refused as refused:
-        return page(lines(refused)), refused.refusal.status
+        return page(format_refusal_lines(refused)), refused.refusal.status
     return render_template(
         "execution/procurement/quoted.html",
         **known,
@@ -212,7 +214,7 @@ def _look_through(known: dict[str, Any], amount: Money, own: Quotation | None) -
     """Everything that was typed, before nobody can read it any more."""
     project = known["project"]
     money = procurement_actions.money(project)
-    before = procurement_queries.of_person(known["invitation"].id, me().id)
+    before = procurement_queries.of_person(known["invitation"].id, get_actor().id)
     return render_template(
         "execution/procurement/quote_check.html",
         **known,
@@ -231,8 +233,8 @@ def _look_through(known: dict[str, Any], amount: Money, own: Quotation | None) -
 def withdraw_quotation(code: str) -> Any:
     """A firm takes its own back."""
     project = queries.project(code)
-    with act() as at:
-        procurement_actions.withdraw_quotation(me(), project, at)
+    with begin_write() as at:
+        procurement_actions.withdraw_quotation(get_actor(), project, at)
     return redirect(url_for("projects.quote", code=code), 303)
 
 
@@ -241,8 +243,8 @@ def withdraw_quotation(code: str) -> Any:
 def open_quotations(code: str) -> Any:
     """All at once."""
     project = queries.project(code)
-    with act() as at:
-        procurement_opening_actions.open_quotations(me(), project, at)
+    with begin_write() as at:
+        procurement_opening_actions.open_quotations(get_actor(), project, at)
     return redirect(url_for("projects.procurement", code=code), 303)
 
 
@@ -256,12 +258,12 @@ def award(code: str) -> Any:
     quoted = award_queries.quotations(invitation.id) if invitation and opened else []
     form.contractor.choices = choices(quoted)
     require(not opened or quoted, refusals.NO_QUOTATION)
-    return answer(
+    return handle_project_form(
         project,
         "project.award",
         form,
         lambda at: procurement_award_actions.award(
-            me(), project, form.contractor.data, form.reason.data or "", at
+            get_actor(), project, form.contractor.data, form.reason.data or "", at
         ),
         title=_("确定中选单位"),
         states=("procuring",),
@@ -276,12 +278,12 @@ def rescope(code: str) -> Any:
     """Less content, or more money, because nobody can do it for what was approved."""
     project, form = queries.project(code), Rescope()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    return answer(
+    return handle_project_form(
         project,
         "project.rescope",
         form,
         lambda at: procurement_rescope_actions.rescope(
-            me(), project, form.amount.data or ZERO, form.scope.data, form.reason.data or "", at
+            get_actor(), project, form.amount.data or ZERO, form.scope.data, form.reason.data or "", at
         ),
         title=_("调整内容或金额"),
         states=("procuring",),

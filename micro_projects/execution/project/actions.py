@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
@@ -21,7 +21,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 FUNDED = N_("项目%(code)s“%(title)s”立项，预留资金%(amount)s。")
 STARTED = N_("项目%(code)s“%(title)s”已开工。")
@@ -59,11 +59,11 @@ def bear(
     )
     db.session.add(project)
     db.session.flush()
-    journal.write(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
-    move(project, MACHINE, "fund", by=by, at=now)
+    journal.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
+    apply_transition(project, MACHINE, "fund", by=by, at=now)
     days = pack_of(project).procure_days
-    waiting.begin(project, "procure", "officer", now, due=places.due_after(now, days))
-    words = say(FUNDED, code=project.code, title=project.title, amount=cost)
+    waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, days))
+    words = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
     funds.commit(by, subject, cost, words, now, urgent=urgent)
     calls.emit("project_funded", "project", project, by, now)
     return project
@@ -72,6 +72,6 @@ def bear(
 def start(by: Actor, project: Project, now: datetime) -> None:
     """X5: work begins; every milestone's date starts to count."""
     permit(by, "project.start", project.place_id, project.path)
-    move(project, MACHINE, "start", by=by, at=now)
-    waiting.meet(project, "start", now)
-    disclose(project, "start", say(STARTED, code=project.code, title=project.title), now)
+    apply_transition(project, MACHINE, "start", by=by, at=now)
+    waiting.complete_task(project, "start", now)
+    disclose(project, "start", build_message(STARTED, code=project.code, title=project.title), now)

@@ -19,11 +19,11 @@ from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import NOT_ALLOWED, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 _OF_ITS_FIRM = {"deliver", "request_acceptance", "mend_item", "reply_account", "say_its_side"}
@@ -32,15 +32,15 @@ _OF_ITS_SUPERVISORS = {"inspect", "cosign"}
 
 def require_theirs(project: Project, name: str) -> None:
     """An act's page is for those who may do it in this very project: not for another firm, nor another's supervisor."""
-    require(may(me(), name, project.place_id, project.path), NOT_ALLOWED)
+    require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     act = name.removeprefix("project.")
     if act in _OF_ITS_FIRM:
-        parties.require_contractor(me(), project)
+        parties.require_contractor(get_actor(), project)
     elif act in _OF_ITS_SUPERVISORS:
-        parties.require_supervisor(me(), project)
+        parties.require_supervisor(get_actor(), project)
 
 
-def answer(
+def handle_project_form(
     project: Project,
     name: str,
     form: Form,
@@ -64,7 +64,13 @@ def answer(
 
     def page(refused: Refused | None) -> str:
         return render_template(
-            template, project=project, form=form, title=title, code=code, extra=lines(refused), **context
+            template,
+            project=project,
+            form=form,
+            title=title,
+            code=code,
+            extra=format_refusal_lines(refused),
+            **context,
         )
 
     return handle_form(form, do, page, back or url_for("projects.project", code=code), within=publish)
@@ -76,7 +82,7 @@ def as_shown(
     do: Callable[[datetime], Any],
 ) -> Callable[[datetime], Any]:
     """`do` for the one that the page shows, and no later one. Where none is `there`, the act itself says so."""
-    shows(shown.id if shown else 0)
+    record_version(shown.id if shown else 0)
 
     def guarded(at: datetime) -> Any:
         if one := there():
@@ -86,12 +92,12 @@ def as_shown(
     return guarded
 
 
-def keep(
+def attach_project_file(
     project: Project, prepared: Prepared | None, alt: str, now: datetime, *, public: bool = True
 ) -> int | None:
     """Bind an uploaded photo or document to the project, inside the act; its id."""
     if prepared is None:
         return None
-    return file_actions.keep(
-        me(), prepared, project.ref, project.place_id, project.path, alt, now, public=public
+    return file_actions.attach_file(
+        get_actor(), prepared, project.ref, project.place_id, project.path, alt, now, public=public
     ).id

@@ -21,7 +21,7 @@ from sqlalchemy import (
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
@@ -46,7 +46,7 @@ def interested(project_id: int) -> set[int]:
     return set(db.session.scalars(*_interested(project_id, households=False)))
 
 
-def standing_aside(project_id: int) -> set[int]:
+def list_recused_people(project_id: int) -> set[int]:
     """They, and who lives with an author: one statement."""
     return set(db.session.scalars(*_interested(project_id, households=True)))
 
@@ -95,7 +95,7 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
 
 
 def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
-    won, invited = another(Award, "won"), another(Procurement, "invited")
+    won, invited = get_alias(Award, "won"), get_alias(Procurement, "invited")
     return exists().where(
         won.project_id == Project.id,
         won.cancelled_at.is_(None),
@@ -108,7 +108,7 @@ def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
 
 def has_interest_in(person_id: int, project_id: ColumnElement[int]) -> ColumnElement[bool]:
     """That somebody, or one of their household, is `interested` in the project of a column (call ``has_interest``)."""
-    reader = another(Person, "reader")
+    reader = get_alias(Person, "reader")
     they = select(reader.id).where(reader.id == person_id)
     home = select_households(they).union(they)
     theirs = select(Contractor.id).where(Contractor.person_id.in_(home))

@@ -11,7 +11,7 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.refusals import NO_SUCH_FIRM
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 def contractor_of(person_id: int) -> Contractor | None:
@@ -26,7 +26,7 @@ def _select_contractor_of(person_id: int) -> Select[Contractor]:
 
 def contractor(credit_code: str) -> Contractor:
     """The firm of that code; refused (404) when there is none."""
-    return found(db.session.scalar(*_select_contractor(credit_code)), NO_SUCH_FIRM)
+    return require_found(db.session.scalar(*_select_contractor(credit_code)), NO_SUCH_FIRM)
 
 
 @built_once

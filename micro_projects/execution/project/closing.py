@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.execution.project import waiting
 from micro_projects.execution.project.disclosing import take
 from micro_projects.execution.project.machine import MACHINE
@@ -21,11 +21,11 @@ def begin_evaluation(project: Project, number: int, by: Actor, now: datetime) ->
     """Residents are asked for the `number`-th time; the first one is a step of the project."""
     if project.state == "settled":
         take(project, "begin_evaluation", by=by, at=now)
-    waiting.begin(project, "evaluate", "residents", now, ref_id=number)
+    waiting.open_task(project, "evaluate", "residents", now, ref_id=number)
 
 
 def evaluated(project: Project, number: int, good: bool, by: Actor, now: datetime) -> None:
     """The answers are counted: the first time they close the project, with reservations unless `good`."""
-    waiting.meet(project, "evaluate", now, number)
+    waiting.complete_task(project, "evaluate", now, number)
     if project.state == "evaluating":
-        move(project, MACHINE, "close" if good else "close_with_reservations", by=by, at=now)
+        apply_transition(project, MACHINE, "close" if good else "close_with_reservations", by=by, at=now)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import date, datetime
 from typing import Any
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.log import queries as notices
@@ -18,7 +18,7 @@ from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def disclose(
@@ -48,7 +48,7 @@ def post(
         [project.ref],
         words,
         now,
-        facts={**facts, "correction": own_parts.said(answer)} if answer else facts,
+        facts={**facts, "correction": own_parts.mark_user_text(answer)} if answer else facts,
         supersedes=corrects,
         reason_code="fact" if corrects else None,
     )
@@ -95,8 +95,8 @@ TOLD_BY = {
 def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Take a step of the table that nothing else discloses, and disclose it. The caller has permitted it."""
     was = project.state
-    move(project, MACHINE, act, by=by, at=at, **facts)
-    words = say(MOVED[act], code=project.code, title=project.title)
+    apply_transition(project, MACHINE, act, by=by, at=at, **facts)
+    words = build_message(MOVED[act], code=project.code, title=project.title)
     disclose(project, "moved", words, at, {"became": project.state, "project": project.code, "was": was})
 
 

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -61,7 +61,7 @@ class Evaluation(Base):
 
 
 never_deleted("evaluation")
-guard(
+add_check_trigger(
     "evaluation_closed",
     "evaluation",
     when="UPDATE",

@@ -33,7 +33,15 @@ from micro_projects.execution.invoices.forms import RequestPayment as RequestPay
 from micro_projects.execution.procurement.rules import PAPERS
 from micro_projects.execution.procurement.sealing import MOST_TEXT
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, narrow, public, required
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+    to_half_width,
+)
 
 
 def _yes_no(yes: Any, no: Any) -> list[SelectChoice]:
@@ -54,7 +62,10 @@ class RegisterContractor(Form):
     )
     address = StringField(_l("地址"), [required(), at_most(120)])
     phone = StringField(
-        _l("对外电话"), [required(), at_most(30)], description=_l("会公开，请填单位电话。"), filters=[narrow]
+        _l("对外电话"),
+        [required(), at_most(30)],
+        description=_l("会公开，请填单位电话。"),
+        filters=[to_half_width],
     )
     holders = TextAreaField(
         _l("持股25%以上的人"),
@@ -112,7 +123,7 @@ class Quote(Form):
     )
     text = TextAreaField(
         _l("包含什么"),
-        [at_most(MOST_TEXT), public],
+        [at_most(MOST_TEXT), reject_personal_numbers],
         description=_l("材料、人工、运输、质保各包不包；开启后和金额一起公开，供大家比较。"),
     )
 
@@ -130,7 +141,7 @@ class Rescope(Form):
 class AwardForm(Form):
     """Which quotation, and why."""
 
-    contractor = RadioField(_l("中选单位"), [chosen()], coerce=int)
+    contractor = RadioField(_l("中选单位"), [require_choice()], coerce=int)
     reason = TextAreaField(
         _l("理由"),
         [at_most(1000)],
@@ -141,7 +152,9 @@ class AwardForm(Form):
 class Reason(Form):
     """An act that only needs its reason."""
 
-    reason = TextAreaField(_l("理由"), [required(), at_most(1000), public], description=_l("理由会公开。"))
+    reason = TextAreaField(
+        _l("理由"), [required(), at_most(1000), reject_personal_numbers], description=_l("理由会公开。")
+    )
 
 
 class NameSpeaker(Form):
@@ -151,11 +164,11 @@ class NameSpeaker(Form):
         _l("新经办人的登录名"),
         [required(), at_most(80)],
         description=_l("这个账号要有承接单位的岗位，并且还没有经办任何单位。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     reason = TextAreaField(
         _l("理由"),
-        [required(), at_most(1000), public],
+        [required(), at_most(1000), reject_personal_numbers],
         description=_l("写明凭什么更换，如单位的书面委托。确认后会公开。"),
     )
 
@@ -188,7 +201,7 @@ class EvidenceForm(Form):
     file = EvidenceField(_l("照片或文件"), [required()])
     alt = StringField(
         _l("说明"),
-        [required(), at_most(200), public],
+        [required(), at_most(200), reject_personal_numbers],
         description=_l("一句话写出照片拍的是什么，或者这是什么文件。会公开。"),
     )
     spot = BooleanField(
@@ -199,7 +212,9 @@ class EvidenceForm(Form):
 class Deliver(Form):
     """What was done."""
 
-    text = TextAreaField(_l("完成情况"), [required(), at_most(1000), public], description=_l("会公开。"))
+    text = TextAreaField(
+        _l("完成情况"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
+    )
 
 
 class Check(Form):
@@ -207,11 +222,13 @@ class Check(Form):
 
     passed = RadioField(
         _l("现场查验结果"),
-        [chosen()],
+        [require_choice()],
         choices=_yes_no(_l("合格"), _l("不合格，退回")),
     )
     text = TextAreaField(
-        _l("看到了什么"), [at_most(1000), public], description=_l("不合格的必须写明原因，会公开。")
+        _l("看到了什么"),
+        [at_most(1000), reject_personal_numbers],
+        description=_l("不合格的必须写明原因，会公开。"),
     )
     untrue = BooleanField(
         _l("出示的照片或材料是假的"),
@@ -234,10 +251,10 @@ class Inspect(Check):
 class Vary(Form):
     """A change of price, time or scope."""
 
-    milestone = SelectField(_l("涉及的节点"), [chosen()], coerce=int)
+    milestone = SelectField(_l("涉及的节点"), [require_choice()], coerce=int)
     direction = RadioField(
         _l("金额变化方式"),
-        [chosen()],
+        [require_choice()],
         choices=[
             SelectChoice("more", _l("追加")),
             SelectChoice("less", _l("核减")),
@@ -272,21 +289,23 @@ class Reverse(Form):
 
     cause = RadioField(
         _l("款项退回原因"),
-        [chosen()],
+        [require_choice()],
         choices=[
             BY_BANK,
             SelectChoice("mistake", _l("付错了，对方已经退回")),
         ],
     )
     reason = TextAreaField(
-        _l("说明"), [required(), at_most(1000), public], description=_l("写清哪天、从哪里退回。会公开。")
+        _l("说明"),
+        [required(), at_most(1000), reject_personal_numbers],
+        description=_l("写清哪天、从哪里退回。会公开。"),
     )
 
 
 class RequestAcceptance(Form):
     """All done: how it was, how it is."""
 
-    text = TextAreaField(_l("完成情况"), [required(), at_most(1000), public])
+    text = TextAreaField(_l("完成情况"), [required(), at_most(1000), reject_personal_numbers])
     before = PhotoField(_l("改造前照片"))
     before_alt = AltField(_l("改造前照片说明"), of="before")
     after = PhotoField(_l("改造后照片"))

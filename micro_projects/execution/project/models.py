@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.extensions import Base
@@ -73,10 +73,10 @@ class Wait(Base):
     """When it was disclosed as overdue."""
 
 
-only_steps("project", MACHINE)
+enforce_transitions("project", MACHINE)
 for table in ("project", "project_wait"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "project_resolved",
     "project",
     when="UPDATE",
@@ -85,7 +85,7 @@ guard(
 
 # Invariant 2: no contract before the newest E1, no settlement before the newest E3 let go.
 for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "settling", "E3")):
-    guard(
+    add_check_trigger(
         f"project_{kind.lower()}",
         "project",
         when="UPDATE",
@@ -93,7 +93,7 @@ for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "se
         sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind),
     )
 # X4: the weights of the contract in force are one whole.
-guard(
+add_check_trigger(
     "project_weights",
     "project",
     when="UPDATE",
@@ -105,7 +105,7 @@ guard(
     ),
 )
 # X5, X8: no acceptance while a milestone of the contract in force is not verified.
-guard(
+add_check_trigger(
     "project_all_verified",
     "project",
     when="UPDATE",
@@ -117,7 +117,7 @@ guard(
     ),
 )
 # X8: accepted is what the officer confirmed and a maintainer took over.
-guard(
+add_check_trigger(
     "project_handed_over",
     "project",
     when="UPDATE",
@@ -137,9 +137,11 @@ for act, rest, is_ in (
     ("commit", "j.approved - NEW.amount", "="),  # once, and exactly what was resolved
     ("supplement", "j.cap - j.approved - NEW.amount", ">="),
 ):
-    guard(f"posting_{act}", "posting", when="INSERT", sqlite_if=_ALLOWED.format(act=act, rest=rest, is_=is_))
+    add_check_trigger(
+        f"posting_{act}", "posting", when="INSERT", sqlite_if=_ALLOWED.format(act=act, rest=rest, is_=is_)
+    )
 # The urgent reserve pays for what was ordered as urgent, and for nothing that could wait for a vote.
-guard(
+add_check_trigger(
     "posting_urgent",
     "posting",
     when="INSERT",
@@ -150,7 +152,7 @@ guard(
     ),
 )
 # Invariant 9: no money to a contractor without a request that three people carried, for exactly that amount.
-guard(
+add_check_trigger(
     "posting_ordered",
     "posting",
     when="INSERT",
@@ -162,7 +164,7 @@ guard(
     ),
 )
 # X7: what is taken back is a payment that was reversed, whole, to where it came from.
-guard(
+add_check_trigger(
     "posting_reversed",
     "posting",
     when="INSERT",

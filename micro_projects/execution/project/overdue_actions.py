@@ -35,7 +35,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import fill, say
+from micro_projects.web.i18n.messages import build_message, format_message
 
 LATE = N_("项目%(code)s“%(title)s”：“%(what)s”已逾期，由%(holder)s办理，期限是%(due)s。")
 LEFT_OPEN = N_(
@@ -92,19 +92,23 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
         return  # where the new one has passed too, it is due again at once
     wait.overdue_at = now
     db.session.flush()
-    journal.write(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
+    journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
     held_by = rules.held_by(wait.what, wait.holder)
     holder = rules.HOLDERS[held_by]
     told = {h.person_id for h in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))}
     told |= _holders(project, wait, now)
-    inbox.send(told, say(OVERDUE, title=project.title, holder=holder), url(project), now, at_once=True)
+    inbox.send_notification(
+        told, build_message(OVERDUE, title=project.title, holder=holder), url(project), now, at_once=True
+    )
     waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
-    what = fill(rules.WAITS[wait.what], {"title": wait.title}, "zh")
+    what = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
     if wait.holder == "contractor" and wait.what != "reclaim":  # paying back needs no role
         _ask_for_a_term(project, _holders(project, wait, now), now)
     if wait.holder == "supervisor":
         calls.emit("supervisor_silent", "project", project.id, wait.what, by, now)
-    words = say(LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at)
+    words = build_message(
+        LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at
+    )
     facts = {"due_at": wait.due_at.isoformat(), "holder": held_by, "what": wait.what}
     disclose(project, "overdue", words, now, facts)
 
@@ -114,7 +118,9 @@ def _ask_for_a_term(project: Project, speakers: set[int], now: datetime) -> None
     held = people.holders(project.path, now, ("contractor", "officer", "admin"))
     if without := speakers - {h.person_id for h in held if h.role == "contractor"}:
         told = without | {h.person_id for h in held if h.role != "contractor"}
-        inbox.send(told, say(NO_TERM, title=project.title), url(project), now, at_once=True)
+        inbox.send_notification(
+            told, build_message(NO_TERM, title=project.title), url(project), now, at_once=True
+        )
 
 
 def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
@@ -128,9 +134,13 @@ def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bo
         made.hear_until = later
     if not ending and (draft := settlement_queries.draft(project.id)):
         draft.due_at = later
-    journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
-    words = say(LONGER_BY_HOLIDAYS, title=project.title, what=say(rules.WAITS[wait.what]), at=later)
-    inbox.send(_holders(project, wait, now), words, url(project), now)
+    journal.write_audit_entry(
+        by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat()
+    )
+    words = build_message(
+        LONGER_BY_HOLIDAYS, title=project.title, what=build_message(rules.WAITS[wait.what]), at=later
+    )
+    inbox.send_notification(_holders(project, wait, now), words, url(project), now)
     _wait_for_firm(by, project, later, now)
     return True
 
@@ -145,7 +155,9 @@ def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) 
         later = places.due_after(since, getattr(pack, AFTER_HEARING[wait.what]))
         if later > wait.due_at:
             wait.due_at = later
-            journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
+            journal.write_audit_entry(
+                by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat()
+            )
 
 
 def move_limits(by: Actor, project: Project, now: datetime) -> None:
@@ -176,7 +188,9 @@ def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
     if wait.due_at is not None and later <= wait.due_at:
         return False
     wait.due_at = later
-    journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat())
+    journal.write_audit_entry(
+        by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat()
+    )
     return True
 
 
@@ -197,7 +211,9 @@ def _follow_motion(by: Actor, project: Project, wait: Wait, now: datetime) -> bo
     if until is None:
         return False
     moved, wait.holder, wait.due_at = until != wait.due_at, "officer", until
-    journal.write(by, "project.limit_anew", project.ref, now, what=wait.what, until=until.isoformat())
+    journal.write_audit_entry(
+        by, "project.limit_anew", project.ref, now, what=wait.what, until=until.isoformat()
+    )
     return moved
 
 
@@ -243,15 +259,17 @@ def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
     contract = db.session.get_one(Contract, again.contract_id if again else wait.ref_id)
     left = _left_to_ask(project, contract, again, now)
     if not left:
-        waiting.meet(project, wait.what, now, wait.ref_id)
+        waiting.complete_task(project, wait.what, now, wait.ref_id)
         return
     wait.overdue_at, wait.due_at = now, None
     db.session.flush()
-    journal.write(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
+    journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
     firm = db.session.get_one(Contractor, contract.contractor_id)
-    words = say(STILL_YOURS, title=project.title, amount=left)
-    inbox.send([firm.person_id], words, f"{url(project)}/payments/new", now)
-    words = say(LEFT_OPEN, code=project.code, title=project.title, firm=firm.name, amount=left, due=due)
+    words = build_message(STILL_YOURS, title=project.title, amount=left)
+    inbox.send_notification([firm.person_id], words, f"{url(project)}/payments/new", now)
+    words = build_message(
+        LEFT_OPEN, code=project.code, title=project.title, firm=firm.name, amount=left, due=due
+    )
     disclose(
         project, "overdue", words, now, {"due_at": due.isoformat(), "holder": wait.holder, "what": wait.what}
     )

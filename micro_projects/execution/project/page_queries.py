@@ -17,7 +17,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.compat.keywords import renamed
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.pause_models import Pause
@@ -38,13 +38,13 @@ from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import found
-from micro_projects.web.formatting import named
+from micro_projects.kernel.refusal import require_found
+from micro_projects.web.formatting import get_place_name
 
 
 @renamed(held="balances")
 @dataclass(frozen=True, slots=True)
-class Whole:
+class ProjectPage:
     """A project with the newest of each of its parts: one statement."""
 
     project: Project
@@ -95,7 +95,7 @@ class Whole:
     @property
     def place_name(self) -> str:
         """What its community is called in the reader's language."""
-        return named(self.place)
+        return get_place_name(self.place)
 
     @property
     def contracted_now(self) -> Money:
@@ -155,18 +155,18 @@ def _supplements() -> Any:
 KINDS = ("committed", "contracted", "retention", "paid")
 
 
-def whole(code: str, reader_id: int = 0, *, brief: bool = False) -> Whole:
+def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> ProjectPage:
     """Everything a project's page needs of single things; refused (404) when there is no such project.
 
     `brief`: for a page without the words of invitation and award, which are looked up in the log.
     """
     asked = _whole(code, reader_id, for_reader=bool(reader_id), brief=brief)
-    row: Any = found(db.session.execute(*asked).first(), NO_PROJECT)
+    row: Any = require_found(db.session.execute(*asked).first(), NO_PROJECT)
     balances = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
-    singles: dict[str, Any] = dict(zip([f.name for f in fields(Whole)], row[:14], strict=False))
+    singles: dict[str, Any] = dict(zip([f.name for f in fields(ProjectPage)], row[:14], strict=False))
     sums: dict[str, Any] = {n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements")}
     singles |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
-    return Whole(**singles, **sums, balances=balances, frozen=bool(row.frozen))
+    return ProjectPage(**singles, **sums, balances=balances, frozen=bool(row.frozen))
 
 
 @built_once
@@ -272,7 +272,7 @@ class PaymentLine(NamedTuple):
 
 
 def _payments(project_id: int) -> Any:
-    verified, released = another(Person, "verified"), another(Person, "released")
+    verified, released = get_alias(Person, "verified"), get_alias(Person, "released")
     return (
         select(PaymentRequest, Milestone.title, verified.public_name, released.public_name)
         .select_from(PaymentRequest)
@@ -306,7 +306,9 @@ def _open_payments(project_id: int) -> Select[PaymentRequest]:
 
 def payment(project_id: int, number: int) -> PaymentLine:
     """One of them; refused (404) when there is none."""
-    return PaymentLine(*found(db.session.execute(*_select_payment(project_id, number)).first(), NO_SUCH_PART))
+    return PaymentLine(
+        *require_found(db.session.execute(*_select_payment(project_id, number)).first(), NO_SUCH_PART)
+    )
 
 
 @built_once

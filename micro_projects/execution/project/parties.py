@@ -13,7 +13,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 
 
 def supervisors(project: Project) -> set[int]:
@@ -27,17 +27,17 @@ def supervisors(project: Project) -> set[int]:
 def require_supervisor(by: Actor, project: Project) -> None:
     """Refuse anybody who was not drawn for this very project (invariant 9)."""
     require(by.id in supervisors(project), refusals.NOT_SUPERVISOR)
-    require_apart(by, project)
+    require_no_conflict_of_interest(by, project)
 
 
-def require_apart(by: Actor, project: Project) -> None:
+def require_no_conflict_of_interest(by: Actor, project: Project) -> None:
     """Refuse its authors, their households, who speaks for its firm or is tied to it: they do not check or pay."""
-    require(by.id not in asked_queries.standing_aside(project.id), refusals.HAS_INTEREST)
+    require(by.id not in asked_queries.list_recused_people(project.id), refusals.HAS_INTEREST)
 
 
 def firm_of(by: Actor) -> Contractor:
     """The firm somebody speaks for."""
-    return found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
+    return require_found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
 
 
 def require_contractor(by: Actor, project: Project) -> Contract:
@@ -73,7 +73,7 @@ def payee(request: PaymentRequest) -> int:
 
 def contract_in_force(project: Project) -> Contract:
     """The contract in force; refused when there is none."""
-    return found(queries.contract(project.id), refusals.NOT_RUNNING)
+    return require_found(queries.contract(project.id), refusals.NOT_RUNNING)
 
 
 def holds(project: Project) -> list[str]:

@@ -30,7 +30,7 @@ from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 OPEN_PAYMENTS = ("requested", "verified")
 VOID_PAYMENTS = ("returned", "reversed")
@@ -41,7 +41,7 @@ OPEN_VARIATIONS = ("proposed", "moved", "noticed")
 def project(code: str) -> Project:
     """The project of that code; refused (404) when there is none."""
     row: Project | None = db.session.scalars(*_project(code)).first()
-    return found(row, NO_PROJECT)
+    return require_found(row, NO_PROJECT)
 
 
 @built_once
@@ -96,7 +96,7 @@ def _select_milestones(contract_id: int) -> Select[Milestone]:
 
 def milestone(project_id: int, number: int) -> Milestone:
     """A milestone of the contract in force; refused (404) when there is none."""
-    return found(db.session.scalar(*_select_milestone(project_id, number)), NO_SUCH_PART)
+    return require_found(db.session.scalar(*_select_milestone(project_id, number)), NO_SUCH_PART)
 
 
 @built_once
@@ -110,7 +110,7 @@ def _select_milestone(project_id: int, number: int) -> Select[Milestone]:
 
 def milestone_of(contract_id: int, number: int) -> Milestone:
     """A milestone of a contract, ended or not; refused (404) when there is none."""
-    return found(db.session.scalar(*_select_milestone_of(contract_id, number)), NO_SUCH_PART)
+    return require_found(db.session.scalar(*_select_milestone_of(contract_id, number)), NO_SUCH_PART)
 
 
 @built_once
@@ -193,7 +193,7 @@ def payment(project_id: int, number: int) -> PaymentRequest:
     query = select(PaymentRequest).where(
         PaymentRequest.project_id == project_id, PaymentRequest.number == number
     )
-    return found(db.session.scalar(query), NO_SUCH_PART)
+    return require_found(db.session.scalar(query), NO_SUCH_PART)
 
 
 def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> Money:

@@ -27,7 +27,7 @@ from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 LIMITS = {
     "vary_council": "vary_days",
@@ -58,7 +58,7 @@ def end_of(day: date) -> datetime:
     return midnight(day, ZONE, 1)
 
 
-def begin(
+def open_task(
     project: Project,
     what: str,
     holder: str,
@@ -105,13 +105,13 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
 
 def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
     held = people.holders(project.path, now, (holder, "officer", "admin"))
-    words = say(ALL_APART, title=project.title, holder=say(rules.HOLDERS[holder]))
-    inbox.send({one.person_id for one in held}, words, url(project), now, at_once=True)
+    words = build_message(ALL_APART, title=project.title, holder=build_message(rules.HOLDERS[holder]))
+    inbox.send_notification({one.person_id for one in held}, words, url(project), now, at_once=True)
 
 
 def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
     """Who stands aside from an office's step: for a hand in it, an interest, or a tie to the firm that is paid."""
-    apart = hands_before(project, what, ref_id) | asked_queries.standing_aside(project.id)
+    apart = hands_before(project, what, ref_id) | asked_queries.list_recused_people(project.id)
     if what in OF_PAYMENTS:
         apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
     return apart
@@ -159,7 +159,7 @@ def until(projects: Collection[Project], what: str) -> dict[int, datetime | None
     return {row[0]: row[1] for row in db.session.execute(query)} if projects else {}
 
 
-def meet(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
+def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
     """It was done."""
     session = db.session()
     for key in session.scalars(*_update_met(project.id, what, ref_id, now)).all():

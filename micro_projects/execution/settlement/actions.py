@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
@@ -30,9 +30,9 @@ from micro_projects.execution.settlement.queries import Penalty
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 DRAFTED = N_(
     "项目%(code)s“%(title)s”验收公示期满，开始决算：应付承接单位%(due)s，已付%(paid)s。承接单位可以在%(at)s前核对。"
@@ -60,7 +60,7 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
     """E3 let go: the program drafts the final account, and the contractor may look at it."""
     permit(by, "project.begin_settling", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
-    move(project, MACHINE, "begin_settling", by=by, at=now)
+    apply_transition(project, MACHINE, "begin_settling", by=by, at=now)
     if draft := settlement_queries.draft(project.id):
         _take_up(project, draft, now)
     else:
@@ -70,17 +70,17 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
 def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
     """Accepted anew after a late objection: the draft goes on where it stood, and its turn has its whole time."""
     days = pack_of(project).settle_days
-    waiting.begin(project, "settle", "finance", now, due=places.due_after(now, days))
+    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
     if draft.state in rules.TURNS:
         draft.due_at = places.due_after(now, rules.reply_days(days))
-        waiting.begin(project, *rules.TURNS[draft.state], now, due=draft.due_at)
+        waiting.open_task(project, *rules.TURNS[draft.state], now, due=draft.due_at)
     if draft.state in rules.SILENT:
         firm = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
-        words = say(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
-        inbox.send([firm], words, f"/projects/{project.code}/account", now)
+        words = build_message(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
+        inbox.send_notification([firm], words, f"/projects/{project.code}/account", now)
     elif draft.state in rules.TURNS:
         reply_actions.tell_office(project, draft, now)
-    words = say(TAKEN_UP, code=project.code, title=project.title)
+    words = build_message(TAKEN_UP, code=project.code, title=project.title)
     disclose(
         project, "moved", words, now, {"became": project.state, "project": project.code, "was": "accepted"}
     )
@@ -89,7 +89,7 @@ def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
 def draft_missing(now: datetime) -> None:
     """Draft the final account of projects that were being settled before the program drafted any."""
     for project in settlement_queries.undrafted():
-        waiting.meet(project, "settle", now)
+        waiting.complete_task(project, "settle", now)
         _draft(project, now)
 
 
@@ -105,14 +105,14 @@ def _draft(project: Project, now: datetime) -> None:
     )
     db.session.add(draft)
     db.session.flush()
-    waiting.begin(project, "reply_account", "contractor", now, due=due)
-    waiting.begin(project, "settle", "finance", now, due=places.due_after(now, days))
+    waiting.open_task(project, "reply_account", "contractor", now, due=due)
+    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
     firm = award_queries.firm_person(contract.contractor_id)
-    words = say(ACCOUNT_DRAFTED, title=project.title, at=due)
-    inbox.send([firm], words, f"/projects/{project.code}/account", now)
+    words = build_message(ACCOUNT_DRAFTED, title=project.title, at=due)
+    inbox.send_notification([firm], words, f"/projects/{project.code}/account", now)
     if left := unasked(project, contract, now):
-        words = say(TO_ASK_IN_TIME, title=project.title, amount=left, at=due)
-        inbox.send([firm], words, f"/projects/{project.code}/payments/new", now)
+        words = build_message(TO_ASK_IN_TIME, title=project.title, amount=left, at=due)
+        inbox.send_notification([firm], words, f"/projects/{project.code}/payments/new", now)
     _disclose_draft(project, contract, due, now)
 
 
@@ -125,9 +125,9 @@ def _disclose_draft(project: Project, contract: Contract, due: datetime, now: da
         "paid": plan.released,
         "at": due,
     }
-    words = say(DRAFTED, **known)
+    words = build_message(DRAFTED, **known)
     if late.stands:
-        words = say(DRAFTED_LATE, **known, days=late.delay.days, penalty=late.stands)
+        words = build_message(DRAFTED_LATE, **known, days=late.delay.days, penalty=late.stands)
     facts = {
         "contracted": contract.amount.fen,
         "days_late": late.delay.days,
@@ -148,13 +148,13 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     notice_actions.require_gate(project.ref, "E3", now)
     contract = parties.contract_in_force(project)
     late = claims.penalty_taken(contract, now)
-    draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     for one in conditions(project, late.stands, draft, now):
         require(one.met, one.refusal, **one.facts)
-    move(project, MACHINE, "settle", by=by, at=now)
+    apply_transition(project, MACHINE, "settle", by=by, at=now)
     waiting.meet_all(project, now)
     if draft.state in rules.SILENT:
-        move(draft, rules.DRAFT, "stand", by=by, at=now, project=project.id)
+        apply_transition(draft, rules.DRAFT, "stand", by=by, at=now, project=project.id)
     return _close(by, project, contract, late, draft.state, text, now)
 
 
@@ -199,7 +199,7 @@ def _close(
     penalty = _take_penalty(by, project, late, kept, now)
     balances = ledger.balances(project.id)
     left = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
-    funds.settle(by, project.subject, say(REMAINDER, **known, remainder=left), None, now, kept)
+    funds.settle(by, project.subject, build_message(REMAINDER, **known, remainder=left), None, now, kept)
     made = Settlement(
         project_id=project.id,
         contracted=contract.amount
@@ -224,19 +224,21 @@ def _close(
 def _in_words(known: Mapping[str, str], made: Settlement) -> Sentence:
     sums = {"paid": made.paid, "retention": made.retention}
     if made.owed and made.remainder:
-        return say(SETTLED_OWING, **known, **sums, owed=made.owed, remainder=made.remainder)
+        return build_message(SETTLED_OWING, **known, **sums, owed=made.owed, remainder=made.remainder)
     if made.owed:
-        return say(SETTLED_OWING_EVEN, **known, **sums, owed=made.owed)
+        return build_message(SETTLED_OWING_EVEN, **known, **sums, owed=made.owed)
     if made.remainder:
-        return say(SETTLED, **known, **sums, remainder=made.remainder)
-    return say(SETTLED_EVEN, **known, **sums)
+        return build_message(SETTLED, **known, **sums, remainder=made.remainder)
+    return build_message(SETTLED_EVEN, **known, **sums)
 
 
 def _take_penalty(by: Actor, project: Project, late: Penalty, kept: Money, now: datetime) -> Money:
     """What the contractor lost by delay goes to the pool, as far as it is under contract and `kept` for nobody."""
     amount = min(late.stands, ledger.balance(project.id, "contracted") - kept)
     if amount:
-        words = say(PENALTY, code=project.code, title=project.title, days=late.delay.days, amount=amount)
+        words = build_message(
+            PENALTY, code=project.code, title=project.title, days=late.delay.days, amount=amount
+        )
         funds.penalize(by, project.subject, amount, words, {"days_late": late.delay.days}, now)
     return amount
 
@@ -284,10 +286,10 @@ def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> N
 
 def all_asked(project: Project, contract: Contract, now: datetime) -> None:
     """A firm has nothing left to ask for its work: nor is it waited for to ask again for what came back."""
-    waiting.meet(project, "ask_rest", now, contract.id)
+    waiting.complete_task(project, "ask_rest", now, contract.id)
     for one in queries.payments(project.id):
         if one.contract_id == contract.id and one.state == "reversed" and one.kind not in KEPT:
-            waiting.meet(project, "request_again", now, one.id)
+            waiting.complete_task(project, "request_again", now, one.id)
 
 
 def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = "") -> None:
@@ -295,7 +297,7 @@ def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, le
     if not sum_ or waiting.is_open(project, "ask_rest", contract.id):
         return
     due = now + timedelta(days=pack_of(project).pay_days)
-    waiting.begin(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
+    waiting.open_task(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
     if letter:
-        words = say(letter, title=project.title, amount=sum_, at=due)
-        inbox.send([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
+        words = build_message(letter, title=project.title, amount=sum_, at=due)
+        inbox.send_notification([award_queries.firm_person(contract.contractor_id)], words, url(project), now)

@@ -10,7 +10,7 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.execution.settlement import rules
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.forms import Form, MoneyField, at_most, require_choice, required
 
 PUBLIC = _l("会公开。")
 LEFT = _l("违约金有变的才填，只能比现在少；全部免除填0，不变的不填。")
@@ -66,7 +66,9 @@ class Decide(Form):
     """How it ends."""
 
     how = RadioField(
-        _l("怎么了结的"), [chosen()], choices=[SelectChoice(k, _l(v)) for k, v in rules.DECIDED.items()]
+        _l("怎么了结的"),
+        [require_choice()],
+        choices=[SelectChoice(k, _l(v)) for k, v in rules.DECIDED.items()],
     )
     met_on = DateField(
         _l("会面日期"),
@@ -84,7 +86,7 @@ class Waive(Form):
 
     penalty = MoneyField(
         _l("仍需扣除的金额"),
-        [chosen(_l("请填写这一项。"))],
+        [require_choice(_l("请填写这一项。"))],
         description=_l("只能比现在少；全部免除填0。工程还没做完的，以后再拖延也不会多扣。"),
     )
     reason = TextAreaField(
@@ -97,7 +99,7 @@ class Terminate(Form):
 
     fault = RadioField(
         _l("责任在谁"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(v)) for k, v in rules.FAULTS.items()],
         description=_l("承接单位会先说明情况；议事会连同责任一起表决。"),
     )
@@ -109,7 +111,7 @@ class Replace(Terminate):
 
     fault = RadioField(
         _l("责任在谁"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(v)) for k, v in rules.FAULTS.items()],
         description=_l("是承接单位的责任的，换下后按规则公示暂停它承接项目。"),
     )
@@ -120,7 +122,7 @@ class DecideReplacement(Form):
 
     replace = RadioField(
         _l("您的决定"),
-        [chosen()],
+        [require_choice()],
         choices=[
             SelectChoice("yes", _l("更换：原合同终止，重新选承接单位")),
             SelectChoice("no", _l("不更换：合同继续")),
@@ -144,14 +146,14 @@ class Side(Form):
 class Reclaimed(Form):
     """Which advance came back; asked only where several are owed."""
 
-    contract = RadioField(_l("到账的款项"), [chosen()], coerce=int)
+    contract = RadioField(_l("到账的款项"), [require_choice()], coerce=int)
 
 
 class Mend(Form):
     """A defect for another firm."""
 
-    defect = SelectField(_l("缺陷"), [chosen()], coerce=int)
-    firm = SelectField(_l("由哪家单位代修"), [chosen()], coerce=int)
+    defect = SelectField(_l("缺陷"), [require_choice()], coerce=int)
+    firm = SelectField(_l("由哪家单位代修"), [require_choice()], coerce=int)
     amount = MoneyField(_l("费用上限"), [required()], description=_l("从质保金支付，按实际发票结算。"))
     reason = TextAreaField(
         _l("理由"),

@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index, Unique
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.settlement.rules import DECIDED, DRAFT, FAULTS, POINTS
 from micro_projects.extensions import Base
@@ -70,7 +70,7 @@ class SettlementDraft(HasState, Base):
     """The day of the joint meeting."""
     decision: Mapped[str | None]
     insisted_told: Mapped[str | None] = column_property(
-        telling.told(insisted, "project", project_id, "project.account_reply", "said")
+        telling.redact_column(insisted, "project", project_id, "project.account_reply", "said")
     )
 
 
@@ -90,7 +90,7 @@ class SettlementPoint(Base):
     text: Mapped[str] = mapped_column()
     answer: Mapped[str | None]
     text_told: Mapped[str] = column_property(
-        telling.told(
+        telling.redact_column(
             text,
             "project",
             telling.through(SettlementDraft.project_id, draft_id),
@@ -118,7 +118,7 @@ class PenaltyWaiver(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "project.penalty_waived", "facts", at=at)
+        telling.redact_column(reason, "project", project_id, "project.penalty_waived", "facts", at=at)
     )
 
 
@@ -173,10 +173,12 @@ class Termination(Base):
     reclaim_due_at: Mapped[datetime | None]
     reclaimed_at: Mapped[datetime | None]
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "project.termination_proposed", "facts", at=proposed_at)
+        telling.redact_column(
+            reason, "project", project_id, "project.termination_proposed", "facts", at=proposed_at
+        )
     )
     heard_told: Mapped[str | None] = column_property(
-        telling.told(heard, "project", project_id, "project.firm_heard", "said")
+        telling.redact_column(heard, "project", project_id, "project.firm_heard", "said")
     )
 
 
@@ -208,7 +210,7 @@ class Mending(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "project", project_id, "project.mending", "facts", at=at)
+        telling.redact_column(reason, "project", project_id, "project.mending", "facts", at=at)
     )
 
 
@@ -216,8 +218,8 @@ for table in ("termination", "settlement_draft", "settlement_point"):
     never_deleted(table)
 for table in ("settlement", "penalty_waiver", "mending"):
     append_only(table)
-only_steps("settlement_draft", DRAFT)
-guard(
+enforce_transitions("settlement_draft", DRAFT)
+add_check_trigger(
     "settlement_draft_fixed",
     "settlement_draft",
     when="UPDATE",
@@ -226,13 +228,13 @@ guard(
         "OR NEW.contract_id <> OLD.contract_id"
     ),
 )
-guard(
+add_check_trigger(
     "settlement_point_fixed",
     "settlement_point",
     when="UPDATE",
     sqlite_if="OLD.answer IS NOT NULL OR NEW.text <> OLD.text OR NEW.about <> OLD.about",
 )
-guard(
+add_check_trigger(
     "termination_fixed",
     "termination",
     when="UPDATE",
@@ -242,7 +244,7 @@ guard(
     ),
 )
 # X3: no firm is replaced but by two people, once it was heard.
-guard(
+add_check_trigger(
     "contract_replaced",
     "contract",
     when="UPDATE",
@@ -253,7 +255,7 @@ guard(
     ),
 )
 # X9: no final account while the contractor may still reply, or a disagreement is open.
-guard(
+add_check_trigger(
     "settlement_replied",
     "settlement",
     when="INSERT",
@@ -263,7 +265,7 @@ guard(
     ),
 )
 # The penalty is at most what the contract says.
-guard(
+add_check_trigger(
     "posting_penalty",
     "posting",
     when="INSERT",
@@ -275,7 +277,7 @@ guard(
     ),
 )
 # X11: only another firm than the one that left the defect, never more than is kept, and no defect is paid for twice.
-guard(
+add_check_trigger(
     "mending_by_another",
     "mending",
     when="INSERT",

@@ -12,7 +12,7 @@ from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.payments.advance_actions import unearned
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.page_queries import Whole
+from micro_projects.execution.project.page_queries import ProjectPage
 from micro_projects.execution.project.rules import earned_advance
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
@@ -20,7 +20,7 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import SettlementDraft
 from micro_projects.execution.settlement.queries import Penalty, Plan, Worked
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.errors import words
+from micro_projects.web.errors import translate_refusal
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,7 +113,7 @@ class Account:
         return max(self.all_due - self.all_paid, ZERO)
 
 
-def account_of(whole: Whole, now: datetime) -> Account | None:
+def account_of(whole: ProjectPage, now: datetime) -> Account | None:
     """Of a project under contract; a settled one stands as it was settled: six statements."""
     contract = whole.contract
     if contract is None:
@@ -155,6 +155,6 @@ def standing(
     if account is None or draft is None:
         return []
     return [
-        (_(one.good) if one.met else words(one.refusal, dict(one.facts))[0], one.met)
+        (_(one.good) if one.met else translate_refusal(one.refusal, dict(one.facts))[0], one.met)
         for one in settlement_actions.conditions(project, account.late.stands, draft, now)
     ]

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, Select, exists, func, select
 
 from micro_projects.community.journal.models import JournalEntry
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.firms.models import Contractor
@@ -242,7 +242,7 @@ def within_unpaid(contract: Contract, penalty: Money) -> Money:
 
 def _released_at_draft(contract: Contract) -> Select[Any]:
     """By the journal's order; nothing before there is a draft."""
-    begun = another(JournalEntry, "begun")
+    begun = get_alias(JournalEntry, "begun")
     first = select(func.min(begun.id)).where(
         begun.subject_id == contract.project_id, begun.act == "project.begin_settling"
     )

@@ -7,11 +7,11 @@ from datetime import date, datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
@@ -31,10 +31,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SAID = {
     "agreed": N_("项目%(code)s“%(title)s”：承接单位同意决算草案。"),
@@ -74,9 +74,9 @@ def answer(
 ) -> None:
     """The officer answers each point; `penalty` is what is left of it, where the contractor is right about that."""
     permit(by, "project.answer_account", project.place_id, project.path)
-    draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     require(by.id != draft.replied_by, refusals.OWN_WORK)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     points = settlement_queries.points(draft.id)
     rules.DRAFT.target(draft.state, "answer")
     require(all(answers.get(p.about, "").strip() for p in points), rules.EACH_ANSWERED)
@@ -110,10 +110,10 @@ def decide(
 ) -> None:
     """Somebody who took no part ends it: what both sides agreed on at a meeting, or a decision."""
     permit(by, "project.decide_account", project.place_id, project.path)
-    draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
     require(not _took_part(project, draft, by.id), rules.TOOK_PART)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     require(text.strip(), refusals.REASON_NEEDED)
     require(how in rules.DECIDED, refusals.NO_SUCH_PART)
     require(how == "decision" or met_on is not None, rules.NO_MEETING_DAY)
@@ -132,7 +132,7 @@ def waive_penalty(by: Actor, project: Project, stands: Money, reason: str, now: 
 
 def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetime) -> PenaltyWaiver:
     require(reason.strip(), refusals.REASON_NEEDED)
-    parties.require_apart(by, project)
+    parties.require_no_conflict_of_interest(by, project)
     require(project.state not in AFTER_SETTLEMENT, refusals.NOT_RUNNING)
     late = claims.penalty_taken(parties.contract_in_force(project), now)
     require(late.stands, rules.NO_PENALTY)
@@ -142,14 +142,17 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "project.waive_penalty", project.ref, now, fen=stands.fen)
+    journal.write_audit_entry(by, "project.waive_penalty", project.ref, now, fen=stands.fen)
     council = (
         calls("panel_members", "place", project.place_id) if calls.knows("panel_members", "place") else []
     )
-    inbox.send(
-        council, say(PENALTY_WAIVED, title=project.title, was=row.was, stands=stands), _url(project), now
+    inbox.send_notification(
+        council,
+        build_message(PENALTY_WAIVED, title=project.title, was=row.was, stands=stands),
+        _url(project),
+        now,
     )
-    words = say(
+    words = build_message(
         WAIVED,
         code=project.code,
         title=project.title,
@@ -172,7 +175,7 @@ def _of_contractor(by: Actor, project: Project, step: str, now: datetime) -> Set
     """The draft, for whoever speaks for the contract's firm, when it is their turn to take `step`, in time."""
     permit(by, "project.reply_account", project.place_id, project.path)
     parties.require_contractor(by, project)
-    draft = found(settlement_queries.draft(project.id), rules.NO_DRAFT)
+    draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, step)
     require(now < draft.due_at, rules.TOO_LATE, at=draft.due_at)
     return draft
@@ -191,11 +194,11 @@ def _reply(
     """Take the step, pass the turn on with its own limit, and say so in public."""
     require(project.state == "settling", WRONG_STATE)
     for turn in ("reply_account", "answer_account", "decide_account"):
-        waiting.meet(project, turn, now)
+        waiting.complete_task(project, turn, now)
     if what:
         draft.due_at = places.due_after(now, rules.reply_days(pack_of(project).settle_days))
-        waiting.begin(project, what, holder, now, due=draft.due_at)
-    move(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
+        waiting.open_task(project, what, holder, now, due=draft.due_at)
+    apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
     _disclose(project, draft, now)
 
 
@@ -204,16 +207,16 @@ def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
     facts: dict[str, Any] = {"penalty": late.stands.fen, "reply": draft.state}
     if draft.state in ("disputed", "answered"):
         facts["disagreements"] = [
-            {"about": p.about, "text": said(p.text_told if draft.state == "answered" else p.text)}
+            {"about": p.about, "text": mark_user_text(p.text_told if draft.state == "answered" else p.text)}
             | ({"answer": p.answer} if p.answer else {})
             for p in settlement_queries.points(draft.id)
         ]
     if draft.state == "insisted":
-        facts["reason"] = said(draft.insisted or "")
+        facts["reason"] = mark_user_text(draft.insisted or "")
     if draft.state == "decided":
         facts |= {"how": draft.how, "text": draft.decision}
         facts |= {"held_on": draft.met_on.isoformat()} if draft.met_on else {}
-    words = say(
+    words = build_message(
         SAID[draft.state], code=project.code, title=project.title, at=draft.due_at, penalty=late.stands
     )
     disclose(project, "account_reply", words, now, facts)
@@ -225,7 +228,7 @@ def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool
 
 def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
     """Who of them need not stand aside from an office's turn: for an interest, or, to decide, for having taken part."""
-    apart = set(person_ids) - asked_queries.standing_aside(project.id)
+    apart = set(person_ids) - asked_queries.list_recused_people(project.id)
     return {one for one in apart if draft.state != "insisted" or not _took_part(project, draft, one)}
 
 
@@ -238,13 +241,17 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
             told, letter = free, ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
             waiting.hand_to(project, rules.TURNS[draft.state][0], role)
             break
-    inbox.send(told, say(letter, title=project.title, at=draft.due_at), _url(project), now)
+    inbox.send_notification(
+        told, build_message(letter, title=project.title, at=draft.due_at), _url(project), now
+    )
 
 
 def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:
     contract = parties.contract_in_force(project)
     firm = award_queries.firm_person(contract.contractor_id)
-    inbox.send([firm], say(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at), _url(project), now)
+    inbox.send_notification(
+        [firm], build_message(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at), _url(project), now
+    )
 
 
 def _url(project: Project) -> str:

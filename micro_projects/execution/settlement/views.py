@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.funds import rules as ledger_rules
 from micro_projects.execution.project import page_queries, parties, queries
-from micro_projects.execution.project.answering import answer, require_theirs
+from micro_projects.execution.project.answering import handle_project_form, require_theirs
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import claims, forms, rules
@@ -20,17 +20,17 @@ from micro_projects.execution.settlement import reply_actions as actions
 from micro_projects.execution.settlement.page import account_of
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.forms import between
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
 @bp.get("/projects/<code>/account")
 @allow("project.read")
 def account(code: str) -> Any:
     """What was resolved, contracted, varied, verified, paid, lost by delay; what goes back."""
-    by = me_or_none()
-    whole = page_queries.whole(code, by.id if by else 0)
+    by = get_actor_or_none()
+    whole = page_queries.load_project_page(code, by.id if by else 0)
     project = whole.project
     draft, points = settlement_queries.drafted(project.id)
     return render_template(
@@ -42,7 +42,7 @@ def account(code: str) -> Any:
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
         firm=by is not None and whole.contractor is not None and whole.contractor.person_id == by.person_id,
-        stands_aside=lambda: draft and not actions.free_of(project, draft, [me().id]),
+        stands_aside=lambda: draft and not actions.free_of(project, draft, [get_actor().id]),
         too_late=project.state == "settling"
         and draft
         and draft.state in rules.SILENT
@@ -67,7 +67,7 @@ def agree(code: str) -> Any:
     require_theirs(project, "project.reply_account")
     points = settlement_queries.drafted(project.id)[1]
     state, due, penalty = _to_agree(project, now())
-    shows(str((state, due, penalty)))
+    record_version(str((state, due, penalty)))
     lede = _("您的单位一共应得%(due)s。同意后由财务办理决算。还没付的款照样付。", due=due)
     if penalty:
         lede = _(
@@ -79,9 +79,9 @@ def agree(code: str) -> Any:
     def do(at: datetime) -> None:
         if (there := _to_agree(project, at))[0] in rules.SILENT:  # else the act says why not
             require_unchanged(str(there))
-        actions.agree(me(), project, at)
+        actions.agree(get_actor(), project, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.reply_account",
         form,
@@ -109,11 +109,11 @@ def _to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
 def dispute(code: str) -> Any:
     """The contractor disagrees."""
     project, form = queries.project(code), forms.Dispute()
-    return answer(
+    return handle_project_form(
         project,
         "project.reply_account",
         form,
-        lambda at: actions.dispute(me(), project, form.points(), at),
+        lambda at: actions.dispute(get_actor(), project, form.points(), at),
         title=_("对决算草案有不同意见"),
         states=("settling",),
         lede=_("写明哪里不对、应该是多少。街道逐条答复；没有争议的款照样付。"),
@@ -133,9 +133,9 @@ def answer_account(code: str) -> Any:
 
     def do(at: Any) -> None:
         answers = {p.about: form[p.about].data or "" for p in points}
-        actions.answer(me(), project, answers, form.penalty.data, at)
+        actions.answer(get_actor(), project, answers, form.penalty.data, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.answer_account",
         form,
@@ -155,11 +155,11 @@ def answer_account(code: str) -> Any:
 def insist(code: str) -> Any:
     """The contractor does not accept the answer."""
     project, form = queries.project(code), forms.Insist()
-    return answer(
+    return handle_project_form(
         project,
         "project.reply_account",
         form,
-        lambda at: actions.insist(me(), project, form.text.data or "", at),
+        lambda at: actions.insist(get_actor(), project, form.text.data or "", at),
         title=_("不接受街道的答复"),
         states=("settling",),
         lede=_("由没有经手过这个项目的人召集双方商定，或者裁定。"),
@@ -178,9 +178,9 @@ def decide(code: str) -> Any:
 
     def do(at: Any) -> None:
         met = form.met_on.data if form.how.data == "meeting" else None
-        actions.decide(me(), project, form.how.data, met, form.text.data or "", form.penalty.data, at)
+        actions.decide(get_actor(), project, form.how.data, met, form.text.data or "", form.penalty.data, at)
 
-    return answer(
+    return handle_project_form(
         project,
         "project.decide_account",
         form,
@@ -201,12 +201,12 @@ def decide(code: str) -> Any:
 def waive_penalty(code: str) -> Any:
     """The officer lowers the penalty for delay."""
     project, form = queries.project(code), forms.Waive()
-    return answer(
+    return handle_project_form(
         project,
         "project.waive_penalty",
         form,
         lambda at: actions.waive_penalty(
-            me(), project, form.penalty.data or ZERO, form.reason.data or "", at
+            get_actor(), project, form.penalty.data or ZERO, form.reason.data or "", at
         ),
         title=_("减免逾期违约金"),
         lede=_("违约金按合同自动计算。确有理由的可以减免，理由公开，并告知议事会成员。"),

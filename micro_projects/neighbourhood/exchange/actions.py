@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime, time, timedelta
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.rules import NO_SUCH_LOGIN
 from micro_projects.community.places.models import Place
@@ -13,14 +13,14 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.neighbourhood.exchange import need_actions, notifications, queries, rules
 from micro_projects.neighbourhood.exchange.models import Partner, PartnerOffer
 from micro_projects.neighbourhood.exchange.rules import PARTNER
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SIGNED = N_("%(name)s和%(place)s签了共建协议%(partner)s，从%(start)s起，到%(end)s为止。")
 ENDED = N_("%(name)s的共建协议%(partner)s结束了。")
@@ -42,15 +42,15 @@ def draft(
     today = now.astimezone(ZONE).date()
     fits = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
     require(fits, rules.WRONG_TERM)
-    account = found(people.account(login), NO_SUCH_LOGIN)
-    pii.require_none(name, terms)
+    account = require_found(people.account(login), NO_SUCH_LOGIN)
+    pii.require_no_personal_numbers(name, terms)
     subject = journal.new_subject("partner", queries.next_code("partner", place, "P"), place.id, place.path)
     partner = Partner(
         id=subject.id,
         subject=subject,
-        name=line(name),
-        terms=prose(terms),
-        contact=line(contact),
+        name=clean_line(name),
+        terms=clean_paragraphs(terms),
+        contact=clean_line(contact),
         person_id=account.person_id,
         drafted_by=by.id,
         from_on=from_on,
@@ -64,7 +64,7 @@ def draft(
     )
     db.session.add(partner)
     db.session.flush()
-    journal.write(by, "partner.draft", partner.ref, now)
+    journal.write_audit_entry(by, "partner.draft", partner.ref, now)
     notifications.about_partner([partner.person_id], notifications.SIGN, partner, now)
     return partner
 
@@ -74,7 +74,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     require(partner.until_on > now.astimezone(ZONE).date(), rules.TERM_OVER)
-    move(partner, PARTNER, "sign", by=by, at=now)
+    apply_transition(partner, PARTNER, "sign", by=by, at=now)
     partner.signed_at = now
     partner.due_at = datetime.combine(partner.until_on, time(), ZONE)
     db.session.flush()
@@ -82,7 +82,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
         _hand_on(earlier)
     notifications.about_partner([partner.drafted_by], notifications.SIGNED, partner, now)
     place = db.session.get_one(Place, partner.place_id)
-    words = say(
+    words = build_message(
         SIGNED,
         name=partner.name,
         place=place.name,
@@ -104,7 +104,7 @@ def decline(by: Actor, partner: Partner, now: datetime) -> None:
     """The partner does not want to."""
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
-    move(partner, PARTNER, "decline", by=by, at=now)
+    apply_transition(partner, PARTNER, "decline", by=by, at=now)
     partner.due_at = None
     notifications.about_partner([partner.drafted_by], notifications.DECLINED, partner, now)
 
@@ -114,9 +114,9 @@ def end(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     permit(by, "partner.end", partner.place_id, partner.path)
     committee = by.holds(frozenset({"committee"}), partner.path)
     require(by.id == partner.person_id or committee, rules.NOT_THE_PARTNER)
-    require(line(reason), rules.SAYS_NOTHING)
-    pii.require_none(reason)
-    _over(by, partner, line(reason), now)
+    require(clean_line(reason), rules.SAYS_NOTHING)
+    pii.require_no_personal_numbers(reason)
+    _over(by, partner, clean_line(reason), now)
 
 
 def expire(by: Actor, partner: Partner, now: datetime) -> None:
@@ -126,7 +126,7 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
     if partner.state == "in_force":
         _over(by, partner, "", now)
         return
-    move(partner, PARTNER, "lapse", by=by, at=now)
+    apply_transition(partner, PARTNER, "lapse", by=by, at=now)
     partner.due_at = None
     notifications.about_partner([partner.drafted_by], notifications.DECLINED, partner, now)
 
@@ -146,7 +146,7 @@ def _hand_on(partner: Partner) -> None:
 
 
 def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
-    move(partner, PARTNER, "end", by=by, at=now)
+    apply_transition(partner, PARTNER, "end", by=by, at=now)
     partner.ended_at, partner.due_at, partner.reason = now, None, reason
     db.session.flush()
     _hand_on(partner)
@@ -154,7 +154,7 @@ def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
         need_actions.put_back(by, need, "leave", "", now)
     notifications.about_partner([partner.person_id, partner.drafted_by], notifications.ENDED, partner, now)
     facts = {"partner": partner.code, "organisation": partner.name, "reason": reason or None}
-    words = say(ENDED, name=partner.name, partner=partner.code)
+    words = build_message(ENDED, name=partner.name, partner=partner.code)
     disclose_about(partner, "partner.ended", words, now, facts)
 
 
@@ -164,12 +164,14 @@ def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) 
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     require(partner.state == "in_force", rules.NOT_IN_FORCE)
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
-    require(line(text), rules.SAYS_NOTHING)
-    pii.require_none(text)
-    row = PartnerOffer(partner_id=partner.id, category=category, text=line(text), at=now, withdrawn_at=None)
+    require(clean_line(text), rules.SAYS_NOTHING)
+    pii.require_no_personal_numbers(text)
+    row = PartnerOffer(
+        partner_id=partner.id, category=category, text=clean_line(text), at=now, withdrawn_at=None
+    )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "partner.offer", partner.ref, now, offer=row.id)
+    journal.write_audit_entry(by, "partner.offer", partner.ref, now, offer=row.id)
     return row
 
 
@@ -179,5 +181,5 @@ def withdraw_offer(by: Actor, partner: Partner, offer_id: int, now: datetime) ->
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     row = db.session.get(PartnerOffer, offer_id)
     mine = row is not None and row.partner_id == partner.id and row.withdrawn_at is None
-    found(row if mine else None, rules.NO_OFFER).withdrawn_at = now
-    journal.write(by, "partner.withdraw_offer", partner.ref, now, offer=offer_id)
+    require_found(row if mine else None, rules.NO_OFFER).withdrawn_at = now
+    journal.write_audit_entry(by, "partner.withdraw_offer", partner.ref, now, offer=offer_id)

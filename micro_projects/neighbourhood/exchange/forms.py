@@ -14,7 +14,7 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.queries import Offered
 from micro_projects.web.converters import LARGEST
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, require_choice, required
 
 
 def _categories() -> list[SelectChoice]:
@@ -45,7 +45,7 @@ class Agreement(Form):
 class Resource(Form):
     """One thing that a partner offers."""
 
-    category = RadioField(_l("哪一类"), [chosen()], choices=_categories())
+    category = RadioField(_l("哪一类"), [require_choice()], choices=_categories())
     text = StringField(
         _l("能提供什么"), [required(), at_most(80)], description=_l("例如：每月第一个周六，会议室免费借用。")
     )
@@ -54,7 +54,7 @@ class Resource(Form):
 class Register(Form):
     """What a resident needs; a worker may fill it in for them."""
 
-    category = RadioField(_l("哪一类"), [chosen()], choices=_categories())
+    category = RadioField(_l("哪一类"), [require_choice()], choices=_categories())
     text = TextAreaField(
         _l("需要什么"),
         [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
@@ -111,7 +111,7 @@ class Rating(Form):
 
     done = RadioField(
         _l("办好了吗？"),
-        [chosen()],
+        [require_choice()],
         choices=[
             *(
                 SelectChoice(str(key), _l("办好了，%(word)s", word=_l(word)))

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import append_only, never_deleted, only_steps
+from micro_projects.db.triggers import append_only, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.exchange.rules import CATEGORIES, NEED, PARTNER, TURNS
 
@@ -103,8 +103,8 @@ class NeedTurn(Base):
     at: Mapped[datetime]
 
 
-only_steps("partner", PARTNER)
-only_steps("need", NEED)
+enforce_transitions("partner", PARTNER)
+enforce_transitions("need", NEED)
 for table in ("partner", "partner_offer", "need"):
     never_deleted(table)
 append_only("need_turn")

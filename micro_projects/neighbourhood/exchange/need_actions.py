@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
@@ -15,8 +15,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
-from micro_projects.kernel.refusal import found, require
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.neighbourhood.exchange import notifications, queries, rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.neighbourhood.exchange.rules import NEED
@@ -45,7 +45,7 @@ def register(
         require(by.roll_entry(place.id) is not None, NOT_ON_ROLL)
     person = resident.person_id if resident else by.id
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
-    require(prose(text), rules.SAYS_NOTHING)
+    require(clean_paragraphs(text), rules.SAYS_NOTHING)
     require(queries.open_of(person) < rules.MOST_OPEN, rules.TOO_MANY_NEEDS, most=rules.MOST_OPEN)
     subject = journal.new_subject("need", queries.next_code("need", place, "N"), place.id, place.path)
     need = Need(
@@ -54,7 +54,7 @@ def register(
         person_id=person,
         helper_id=by.id if person != by.id else None,
         category=category,
-        words=_sealed(person, prose(text)),
+        words=_sealed(person, clean_paragraphs(text)),
         title="",
         due_at=due_after(now, rules.LOOK_DAYS),
         state=NEED.start,
@@ -63,7 +63,9 @@ def register(
     db.session.add(need)
     db.session.flush()
     _note(need, "register", now)
-    journal.write(by, "need.register", need.ref, now, on_behalf_of=person if person != by.id else None)
+    journal.write_audit_entry(
+        by, "need.register", need.ref, now, on_behalf_of=person if person != by.id else None
+    )
     return need
 
 
@@ -76,11 +78,11 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
     """Make it a service that partners can take on, in words for everybody, with the resource that fits."""
     permit(by, "need.list", need.place_id, need.path)
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
-    require(line(title), rules.SAYS_NOTHING)
-    pii.require_none(title)
-    fits = found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
+    require(clean_line(title), rules.SAYS_NOTHING)
+    pii.require_no_personal_numbers(title)
+    fits = require_found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
     NEED.target(need.state, "list")
-    need.title, need.category = line(title)[: rules.LONGEST_TITLE], category
+    need.title, need.category = clean_line(title)[: rules.LONGEST_TITLE], category
     need.offer_id = fits.offer.id if fits else None
     _step(by, need, "list", now, now + rules.TO_TAKE)
     notifications.about([need.person_id], notifications.LISTED, need, now)
@@ -91,8 +93,8 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
 def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
     """Nothing that neighbours can do: with the reason, for who needs it."""
     permit(by, "need.list", need.place_id, need.path)
-    require(line(reason), rules.SAYS_NOTHING)
-    _step(by, need, "decline", now, None, text=line(reason))
+    require(clean_line(reason), rules.SAYS_NOTHING)
+    _step(by, need, "decline", now, None, text=clean_line(reason))
     notifications.about([need.person_id], notifications.NOT_LISTED, need, now)
 
 
@@ -105,7 +107,7 @@ def withdraw(by: Actor, need: Need, now: datetime) -> None:
 def take(by: Actor, need: Need, now: datetime) -> None:
     """A partner takes it on (点单), for a month."""
     permit(by, "need.take", need.place_id, need.path)
-    partner = found(next(iter(queries.takers(by.id, need, now)), None), rules.NOT_IN_FORCE)
+    partner = require_found(next(iter(queries.takers(by.id, need, now)), None), rules.NOT_IN_FORCE)
     require(by.id != need.person_id, rules.OWN_NEED)
     NEED.target(need.state, "take")
     need.partner_id = partner.id
@@ -117,9 +119,9 @@ def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
     """The partner cannot do it after all: it is on the list again."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
-    require(line(reason), rules.SAYS_NOTHING)
-    pii.require_none(reason)
-    put_back(by, need, "give_up", line(reason), now)
+    require(clean_line(reason), rules.SAYS_NOTHING)
+    pii.require_no_personal_numbers(reason)
+    put_back(by, need, "give_up", clean_line(reason), now)
 
 
 def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> None:
@@ -135,9 +137,9 @@ def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
     """The partner says that it is done, and how."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
-    require(line(text), rules.SAYS_NOTHING)
-    pii.require_none(text)
-    _step(by, need, "finish", now, now + rules.TO_CONFIRM, text=line(text))
+    require(clean_line(text), rules.SAYS_NOTHING)
+    pii.require_no_personal_numbers(text)
+    _step(by, need, "finish", now, now + rules.TO_CONFIRM, text=clean_line(text))
     notifications.about([need.person_id], notifications.DONE, need, now)
 
 
@@ -166,9 +168,9 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     permit(by, "need.propose", need.place_id, need.path)
     behalf = _speaks_for(by, need)
     NEED.target(need.state, "propose")
-    cycle = found(cycles.asking(need.place_id, now), rules.NO_CYCLE)
+    cycle = require_found(cycles.asking(need.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_time_left(cycle, now)
-    entry = found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
+    entry = require_found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
     made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if behalf else None)
     need.proposal_id = made.id
     _step(by, need, "propose", now, None, behalf=behalf)
@@ -209,7 +211,7 @@ def _unseen(by: Actor, need: Need, now: datetime) -> None:
     """No worker looked at it: the committee is told, once."""
     _note(need, "overdue", now)
     need.due_at = None
-    journal.write(by, "need.overdue", need.ref, now)
+    journal.write_audit_entry(by, "need.overdue", need.ref, now)
     told = [one.person_id for one in people.holders(need.path, now, ["committee"])]
     notifications.about(told, notifications.UNSEEN, need, now)
 
@@ -243,7 +245,7 @@ def _step(
     text: str = "",
     behalf: int | None = None,
 ) -> None:
-    move(need, NEED, act, by=by, at=now, on_behalf_of=behalf)
+    apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=behalf)
     need.due_at = due_at
     _note(need, turn or act, now, text)
 

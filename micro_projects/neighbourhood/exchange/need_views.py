@@ -19,12 +19,12 @@ from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.idempotency import taken_back
-from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import adding
+from micro_projects.web.idempotency import forget_submissions
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/c/<place>/needs/new")
@@ -37,7 +37,7 @@ def register_need(place: str) -> Any:
 
 def _register_page(place: Place, form: forms.Register, refused: Refused | None = None) -> str:
     return render_template(
-        "neighbourhood/exchange/register.html", place=place, form=form, extra=lines(refused)
+        "neighbourhood/exchange/register.html", place=place, form=form, extra=format_refusal_lines(refused)
     )
 
 
@@ -50,14 +50,16 @@ def register_need_post(place: str) -> Any:
     def do(at: datetime) -> Need:
         known = still_helped(form.resident.data)
         entry = known.entry if known else None
-        return need_actions.register(me(), community, form.category.data, form.text.data, at, resident=entry)
+        return need_actions.register(
+            get_actor(), community, form.category.data, form.text.data, at, resident=entry
+        )
 
     return handle_form(
         form,
         do,
         lambda refused: _register_page(community, form, refused),
         lambda need: url_for("neighbourhood.need", code=need.code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -69,7 +71,7 @@ def need(code: str) -> Any:
 
 
 def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
-    row, who = queries.need(code), me_or_none()
+    row, who = queries.need(code), get_actor_or_none()
     taker = db.session.get(Partner, row.partner_id) if row.partner_id else None
     own = who is not None and who.person_id == row.person_id
     staff = may(who, "need.list", row.place_id, row.path)
@@ -79,7 +81,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
     waits = row.state in ("listed", "unclaimed")
     unclaimed = row.state == "unclaimed" and (own or helps)
     course = queries.turns(row.id)
-    shows(_times_done(course))
+    record_version(_times_done(course))
     return render_template(
         "neighbourhood/exchange/need.html",
         need=row,
@@ -91,7 +93,7 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
         course=course,
         proposal=_proposal(row, inside=own or (who is not None and is_worker(who, row.path))),
         rules=rules,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         told=next(iter(sent), ""),
         forms=_forms(row, sent, staff=staff, does=does, replies=own or helps),
         takers=queries.takers(who.id, row, now()) if who and waits and not own else (),
@@ -145,7 +147,7 @@ def list_need(code: str) -> Any:
     form = _listing(queries.need(code))
 
     def do(row: Need, at: datetime) -> None:
-        need_actions.list_(me(), row, form.title.data, form.category.data, form.offer.data or None, at)
+        need_actions.list_(get_actor(), row, form.title.data, form.category.data, form.offer.data or None, at)
 
     return _step(code, do, form, "listing")
 
@@ -155,22 +157,24 @@ def list_need(code: str) -> Any:
 def decline_need(code: str) -> Any:
     """Nothing that neighbours can do, with the reason."""
     form = forms.Why()
-    return _step(code, lambda row, at: need_actions.decline(me(), row, form.text.data, at), form, "declining")
+    return _step(
+        code, lambda row, at: need_actions.decline(get_actor(), row, form.text.data, at), form, "declining"
+    )
 
 
 @bp.post("/needs/<code>/withdraw")
 @allow("need.withdraw")
 def withdraw_need(code: str) -> Any:
     """Not needed any more."""
-    taken_back()
-    return _step(code, lambda row, at: need_actions.withdraw(me(), row, at))
+    forget_submissions()
+    return _step(code, lambda row, at: need_actions.withdraw(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/take")
 @allow("need.take")
 def take_need(code: str) -> Any:
     """Take it on for one's organisation."""
-    return _step(code, lambda row, at: need_actions.take(me(), row, at))
+    return _step(code, lambda row, at: need_actions.take(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/give-up")
@@ -178,7 +182,9 @@ def take_need(code: str) -> Any:
 def give_up_need(code: str) -> Any:
     """It cannot be done after all."""
     form = forms.Why(public=True)
-    return _step(code, lambda row, at: need_actions.give_up(me(), row, form.text.data, at), form, "giving_up")
+    return _step(
+        code, lambda row, at: need_actions.give_up(get_actor(), row, form.text.data, at), form, "giving_up"
+    )
 
 
 @bp.post("/needs/<code>/finish")
@@ -186,7 +192,9 @@ def give_up_need(code: str) -> Any:
 def finish_need(code: str) -> Any:
     """It is done, and how."""
     form = forms.Done()
-    return _step(code, lambda row, at: need_actions.finish(me(), row, form.text.data, at), form, "finishing")
+    return _step(
+        code, lambda row, at: need_actions.finish(get_actor(), row, form.text.data, at), form, "finishing"
+    )
 
 
 @bp.post("/needs/<code>/reply")
@@ -199,9 +207,9 @@ def reply_need(code: str) -> Any:
         require_unchanged(_times_done(queries.turns(row.id)))
         rating = int(form.done.data)
         if rating:
-            need_actions.confirm(me(), row, rating, at)
+            need_actions.confirm(get_actor(), row, rating, at)
         else:
-            need_actions.deny(me(), row, at)
+            need_actions.deny(get_actor(), row, at)
 
     return _step(code, do, form, "rating")
 
@@ -212,7 +220,7 @@ def propose_need(code: str) -> Any:
     """One press: a draft of a proposal, to go on with."""
     return handle_form(
         None,
-        lambda at: need_actions.propose(me(), queries.need(code), at),
+        lambda at: need_actions.propose(get_actor(), queries.need(code), at),
         lambda refused: _page(code, refused),
         lambda made: url_for("proposals.edit", code=made.code),
     )

@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.community.letters import actions as inbox
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange.models import Need, Partner
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SIGN = N_("社区请“%(name)s”签共建协议，由您代表签约，请在%(due)s前看一看。")
 SIGNED = N_("“%(name)s”签了共建协议。")
@@ -30,7 +30,9 @@ STAYS = N_("您登记的需求%(need)s到期没有单位认领。它留在列表
 def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, now: datetime) -> None:
     """One message about an agreement."""
     facts = {"due": partner.due_at} if "%(due)" in msgid else {}
-    inbox.send(people, say(msgid, name=partner.name, **facts), f"/partners/{partner.code}", now)
+    inbox.send_notification(
+        people, build_message(msgid, name=partner.name, **facts), f"/partners/{partner.code}", now
+    )
 
 
 def about(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -> None:
@@ -38,6 +40,10 @@ def about(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -
     facts: dict[str, object] = {"due": need.due_at} if "%(due)" in msgid else {}
     if msgid not in (UNSEEN, FITS, NOT_DONE):
         facts["private"] = True
-    inbox.send(
-        people, say(msgid, need=need.code, **facts), f"/needs/{need.code}", now, at_once=msgid == UNSEEN
+    inbox.send_notification(
+        people,
+        build_message(msgid, need=need.code, **facts),
+        f"/needs/{need.code}",
+        now,
+        at_once=msgid == UNSEEN,
     )

@@ -14,10 +14,10 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refusal, found
+from micro_projects.kernel.refusal import Refusal, require_found
 from micro_projects.neighbourhood.exchange import rules
 from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner, PartnerOffer
 from micro_projects.web.formatting import ZONE
@@ -39,13 +39,13 @@ def _of(model: Any, code: str) -> Any:
 
 def partner(code: str) -> Partner:
     """The agreement of that code; refused (404) when there is none."""
-    row: Partner = found(_of(Partner, code), rules.NO_PARTNER)
+    row: Partner = require_found(_of(Partner, code), rules.NO_PARTNER)
     return row
 
 
 def need(code: str) -> Need:
     """The need of that code; refused (404) when there is none."""
-    row: Need = found(_of(Need, code), rules.NO_NEED)
+    row: Need = require_found(_of(Need, code), rules.NO_NEED)
     return row
 
 
@@ -64,7 +64,7 @@ def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
 
     First the one whose resource it was matched to, then who offers something of its kind, then the oldest.
     """
-    offering = another(Partner, "offering")
+    offering = get_alias(Partner, "offering")
     matched = exists().where(
         PartnerOffer.id == need.offer_id,
         offering.id == PartnerOffer.partner_id,
@@ -271,7 +271,7 @@ def time_to_propose(
     place_id: int | InstrumentedAttribute[int], now: datetime | BindParameter[datetime]
 ) -> ColumnElement[bool]:
     """That a proposal can be begun in a community: its cycle is open, and the time for proposals is not over."""
-    of_cycle = another(SubjectRow, "cycle")
+    of_cycle = get_alias(SubjectRow, "cycle")
     return exists().where(
         of_cycle.id == Cycle.id,
         of_cycle.place_id == place_id,

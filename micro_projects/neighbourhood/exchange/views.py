@@ -16,13 +16,13 @@ from micro_projects.neighbourhood.exchange import actions, forms, queries, rules
 from micro_projects.neighbourhood.exchange.models import Partner
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.idempotency import taken_back
+from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 OVER = ("confirmed", "silent", "proposed")
 
@@ -36,7 +36,7 @@ def exchange(place: str) -> Any:
     rows = queries.needs(community.id, states, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.need.id)
     here = url_for("neighbourhood.exchange", place=place)
-    standings, who = queries.partners(community.id), me_or_none()
+    standings, who = queries.partners(community.id), get_actor_or_none()
     topic, deputy = _assembly(standings, at)
     listed = who is not None and who.roll_entry(community.id) is not None
     return render_template(
@@ -79,8 +79,10 @@ def draft_partner(place: str) -> Any:
 
 
 def _draft_page(place: Place, form: forms.Agreement, refused: Refused | None = None) -> str:
-    require(may(me(), "partner.draft", place.id, place.path), NOT_ALLOWED)
-    return render_template("neighbourhood/exchange/draft.html", place=place, form=form, extra=lines(refused))
+    require(may(get_actor(), "partner.draft", place.id, place.path), NOT_ALLOWED)
+    return render_template(
+        "neighbourhood/exchange/draft.html", place=place, form=form, extra=format_refusal_lines(refused)
+    )
 
 
 @bp.post("/c/<place>/partners/new")
@@ -91,7 +93,7 @@ def draft_partner_post(place: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.draft(
-            me(),
+            get_actor(),
             community,
             form.name.data,
             form.login.data,
@@ -103,7 +105,7 @@ def draft_partner_post(place: str) -> Any:
         ),
         lambda refused: _draft_page(community, form, refused),
         lambda partner: url_for("neighbourhood.partner", code=partner.code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -117,7 +119,7 @@ def partner(code: str) -> Any:
 def _partner_page(
     row: Partner, refused: Refused | None = None, resource: Any = None, ending: Any = None
 ) -> str:
-    who = me_or_none()
+    who = get_actor_or_none()
     own = who is not None and who.person_id == row.person_id
     committee = may(who, "partner.draft", row.place_id, row.path)
     require(row.signed_at or own or committee, rules.NO_PARTNER)  # what nobody signed is no agreement
@@ -132,7 +134,7 @@ def _partner_page(
         page=paging.page(queries.done_by(row.id, paging.after_id(), paging.SIZE + 1), lambda need: need.id),
         after=paging.after_id(),
         rules=rules,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         resource=(resource or forms.Resource()) if own and in_force else None,
         ending=(ending or forms.Ending()) if ends else None,
         told="ending" if ending else "resource" if resource else "",
@@ -145,7 +147,7 @@ def sign_partner(code: str) -> Any:
     """Agree to it: public from then on."""
     return handle_form(
         None,
-        lambda at: actions.sign(me(), queries.partner(code), at),
+        lambda at: actions.sign(get_actor(), queries.partner(code), at),
         lambda refused: _partner_page(queries.partner(code), refused),
         url_for("neighbourhood.partner", code=code),
         within=publish,
@@ -158,7 +160,7 @@ def decline_partner(code: str) -> Any:
     """Do not."""
     return handle_form(
         None,
-        lambda at: actions.decline(me(), queries.partner(code), at),
+        lambda at: actions.decline(get_actor(), queries.partner(code), at),
         lambda refused: _partner_page(queries.partner(code), refused),
         url_for("neighbourhood.partner", code=code),
     )
@@ -171,7 +173,7 @@ def end_partner(code: str) -> Any:
     form = forms.Ending()
     return handle_form(
         form,
-        lambda at: actions.end(me(), queries.partner(code), form.reason.data, at),
+        lambda at: actions.end(get_actor(), queries.partner(code), form.reason.data, at),
         lambda refused: _partner_page(queries.partner(code), refused, ending=form),
         url_for("neighbourhood.partner", code=code),
         within=publish,
@@ -185,10 +187,10 @@ def offer(code: str) -> Any:
     form = forms.Resource()
     return handle_form(
         form,
-        lambda at: actions.offer(me(), queries.partner(code), form.category.data, form.text.data, at),
+        lambda at: actions.offer(get_actor(), queries.partner(code), form.category.data, form.text.data, at),
         lambda refused: _partner_page(queries.partner(code), refused, resource=form),
         url_for("neighbourhood.partner", code=code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -196,10 +198,10 @@ def offer(code: str) -> Any:
 @allow("partner.offer")
 def withdraw_offer(code: str, number: int) -> Any:
     """It is no longer to be had."""
-    taken_back()
+    forget_submissions()
     return handle_form(
         None,
-        lambda at: actions.withdraw_offer(me(), queries.partner(code), number, at),
+        lambda at: actions.withdraw_offer(get_actor(), queries.partner(code), number, at),
         lambda refused: _partner_page(queries.partner(code), refused),
         url_for("neighbourhood.partner", code=code),
     )

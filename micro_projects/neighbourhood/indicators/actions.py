@@ -22,7 +22,7 @@ def keep_turnout(by: Actor, round_: Round, counted: Counted, now: datetime) -> N
     """Keep it as it may be shown, for ever."""
     permit(by, "round.keep_turnout", round_.place_id, round_.path)
     db.session.add_all(row for part, cells in counted.items() for row in _rows(round_.id, part, cells))
-    journal.write(by, "round.keep_turnout", round_.ref, now)
+    journal.write_audit_entry(by, "round.keep_turnout", round_.ref, now)
 
 
 def _rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:

@@ -14,7 +14,7 @@ from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.periods.models import NoticeExtension
@@ -119,7 +119,7 @@ def _number(value: Any) -> int:
     return value.fen if isinstance(value, Money) else int(value or 0)
 
 
-_HERE = another(SubjectRow, "of the cycle at hand")
+_HERE = get_alias(SubjectRow, "of the cycle at hand")
 """The cycle's own row."""
 
 

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.community.people.roll.rules import AGE_BANDS
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import N_, found
+from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.indicators import queries
 from micro_projects.neighbourhood.indicators.queries import Shown, Year
@@ -41,7 +41,7 @@ def indicators(place: str, year: int) -> Any:
     community = places.community(place)
     near = queries.of_year(year, place)
     own = {row.year: row.figures for row in near if row.code == place}
-    found(own.get(year), NO_YEAR)
+    require_found(own.get(year), NO_YEAR)
     columns = [(str(year), own[year])]
     if year - 1 in own:
         columns.append((str(year - 1), own[year - 1]))
@@ -64,7 +64,7 @@ def indicators(place: str, year: int) -> Any:
 @allow("indicators.read")
 def compared(year: int) -> Any:
     """Every community of a year side by side."""
-    rows = found(queries.of_year(year) or None, NO_YEAR)
+    rows = require_found(queries.of_year(year) or None, NO_YEAR)
     shown = [one for one in INDICATORS if one.code in COMPARED]
     return render_template(
         "neighbourhood/indicators/compared.html",

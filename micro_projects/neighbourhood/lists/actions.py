@@ -13,12 +13,12 @@ from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.neighbourhood.lists import queries, rules
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
 from micro_projects.neighbourhood.lists.table import Entry, written
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PUBLISHED = {
     "duties": N_("%(place)s公布责任清单第%(number)d版，共%(lines)d项：谁办、几天内办、凭什么。"),
@@ -43,12 +43,14 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     db.session.flush()
     codes = rules.coded(place.code, kind, names, queries.codes(place.id, kind))
     rows = [(edition.id, code, *entry) for code, entry in zip(codes, entries, strict=True)]
-    bulk.put(ListLine, f"edition_id code {' '.join(Entry._fields)}", rows)
+    bulk.insert_rows(ListLine, f"edition_id code {' '.join(Entry._fields)}", rows)
     made = queries.lines(edition.id)
-    journal.write(by, ACTS[kind], None, now, place=place.id, edition=edition.number, lines=len(made))
+    journal.write_audit_entry(
+        by, ACTS[kind], None, now, place=place.id, edition=edition.number, lines=len(made)
+    )
     disclose(
         "list.published",
-        say(PUBLISHED[kind], place=place.name, number=edition.number, lines=len(made)),
+        build_message(PUBLISHED[kind], place=place.name, number=edition.number, lines=len(made)),
         place_id=place.id,
         path=place.path,
         at=now,
@@ -64,8 +66,10 @@ def rate(by: Actor, code: str, word: str, now: datetime) -> None:
     line, edition, place, gone = queries.by_code(code)
     require(edition.kind == "services" and word in rules.RATINGS, rules.NO_LINE)
     require(not gone, rules.TAKEN_OFF)
-    home = found(next((r for r in by.rolls if r.path.startswith(place.path)), None), rules.NOT_FOR_YOU)
+    home = require_found(
+        next((r for r in by.rolls if r.path.startswith(place.path)), None), rules.NOT_FOR_YOU
+    )
     permit(by, "list.rate", home.place_id, home.path)
     db.session.add(ServiceRating(code=line.code, place_id=home.place_id, person_id=by.id, word=word, at=now))
     db.session.flush()
-    journal.write(by, "list.rate", None, now, place=home.place_id, line=line.code)
+    journal.write_audit_entry(by, "list.rate", None, now, place=home.place_id, line=line.code)

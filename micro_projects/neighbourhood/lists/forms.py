@@ -8,7 +8,7 @@ from wtforms import RadioField
 from wtforms.fields import SelectChoice
 
 from micro_projects.neighbourhood.lists.rules import RATINGS
-from micro_projects.web.forms import FileOrRows, Form, chosen, pasted_rows
+from micro_projects.web.forms import FileOrRows, Form, pasted_rows, require_choice
 
 
 class ListFile(Form):
@@ -27,6 +27,6 @@ class Rating(Form):
 
     word = RadioField(
         _l("您用过吗？觉得怎么样？"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(key, _l(word)) for key, word in RATINGS.items()],
     )

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.lists.rules import KINDS, LEVELS, RATINGS
 
@@ -89,7 +89,7 @@ class ServiceRating(Base):
 
 for table in ("list_edition", "list_line", "service_rating"):
     append_only(table)
-guard(
+add_check_trigger(
     "service_rating_on_roll",
     "service_rating",
     when="INSERT",

@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, exists, func, select
 
-from micro_projects.community.people.queries import above
+from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
 from micro_projects.neighbourhood.lists.rules import NO_LINE
 
@@ -28,7 +28,7 @@ def in_force(path: str, kind: str) -> InForce | None:
     query = (
         select(ListEdition, Place)
         .join(Place, Place.id == ListEdition.place_id)
-        .where(ListEdition.kind == kind, Place.path.in_(above(path)))
+        .where(ListEdition.kind == kind, Place.path.in_(list_ancestor_paths(path)))
         .order_by(func.length(Place.path).desc(), ListEdition.number.desc())
         .limit(1)
     )
@@ -67,7 +67,7 @@ def line(line_id: int | None) -> ListLine | None:
 
 def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
     """The newest line of a code, where it stands, and whether it was taken off since; refused (404) without one."""
-    later = another(ListEdition, "later")
+    later = get_alias(ListEdition, "later")
     gone = exists().where(
         later.place_id == ListEdition.place_id,
         later.kind == ListEdition.kind,
@@ -81,7 +81,7 @@ def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
         .order_by(ListLine.id.desc())
         .limit(1)
     )
-    row = found(db.session.execute(query).first(), NO_LINE)
+    row = require_found(db.session.execute(query).first(), NO_LINE)
     return row[0], row[1], row[2], row[3]
 
 
@@ -120,5 +120,5 @@ def own_word(code: str, person_id: int) -> str:
 
 def same_lines(line_id: int | None) -> Select[int]:
     """For another statement: the keys that a line has in all editions."""
-    one = another(ListLine, "one")
+    one = get_alias(ListLine, "one")
     return select(ListLine.id).join(one, one.code == ListLine.code).where(one.id == line_id)

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.lists.rules import MOST_LINES
 from micro_projects.tables import Column, Kind, Table, kinds
-from micro_projects.tables.columns import Wrong
+from micro_projects.tables.columns import CellError
 from micro_projects.tables.rows import quoted
 
 LONGEST = 200
@@ -37,13 +37,13 @@ class Entry(NamedTuple):
 
 def _short(typed: str) -> str:
     if len(typed) > LONGEST:
-        raise Wrong(TOO_LONG, typed, most=LONGEST)
+        raise CellError(TOO_LONG, typed, most=LONGEST)
     return typed
 
 
 def _days(typed: str) -> int:
     if not typed.isascii() or not typed.isdigit() or not 1 <= int(typed) <= 60:
-        raise Wrong(NOT_DAYS, typed)
+        raise CellError(NOT_DAYS, typed)
     return int(typed)
 
 

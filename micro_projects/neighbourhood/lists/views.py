@@ -19,11 +19,18 @@ from micro_projects.neighbourhood.lists import actions, queries, rules, table
 from micro_projects.neighbourhood.lists.forms import ListFile, Rating
 from micro_projects.neighbourhood.lists.table import TABLES, Entry
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.import_feedback import Asked, Shown, asked, fault, shown, told
+from micro_projects.web.import_feedback import (
+    ColumnQuestions,
+    ImportPreview,
+    build_column_questions,
+    build_preview,
+    fault,
+    read_column_choices,
+)
 from micro_projects.web.preview import SEEN, Unseen, publish
 
 MOST_FAULTS = 100
@@ -45,7 +52,7 @@ def list_page(place: str, kind: str) -> Any:
         lines=rows,
         ratings=queries.ratings([row.code for row in rows]) if kind == "services" else {},
         rules=rules,
-        may_bring=may(me_or_none(), actions.ACTS[kind], here.id, here.path),
+        may_bring=may(get_actor_or_none(), actions.ACTS[kind], here.id, here.path),
     )
 
 
@@ -74,7 +81,7 @@ def rate(code: str) -> Any:
     form = Rating()
     return handle_form(
         form,
-        lambda at: actions.rate(me(), code, form.word.data, at),
+        lambda at: actions.rate(get_actor(), code, form.word.data, at),
         lambda refused: _line_page(code, form, refused),
         url_for("neighbourhood.line_page", code=code),
     )
@@ -82,7 +89,7 @@ def rate(code: str) -> Any:
 
 def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
     line, edition, place, gone = queries.by_code(code)
-    who = me_or_none()
+    who = get_actor_or_none()
     home = next((r for r in who.rolls if r.path.startswith(place.path)), None) if who else None
     if home and who and not form.is_submitted():
         form.word.data = queries.own_word(code, who.id) or None
@@ -95,7 +102,7 @@ def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
         rated=queries.ratings([code]).get(code, {}),
         gone=gone,
         form=form if home and edition.kind == "services" and not gone else None,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -113,21 +120,21 @@ def bring(place: str, kind: str) -> Any:
 @allow("list.bring")
 def bring_post(place: str, kind: str) -> Any:
     """Read it, show how it was read and what becomes public; one more press puts it in force."""
-    here, form, said, sheet = _mine(place, kind), ListFile(), told(TABLES[kind]), TABLES[kind]
+    here, form, said, sheet = _mine(place, kind), ListFile(), read_column_choices(TABLES[kind]), TABLES[kind]
     if "token" not in request.form and not form.validate():
         return _choosing(here, kind, form), 422
     try:
-        data, token = pending_files.brought(form.file, f"{kind}-{here.id}")
+        data, token = pending_files.read_upload(form.file, f"{kind}-{here.id}")
     except Refused as refused:  # kept too long
-        form.file.errors = lines(refused)
+        form.file.errors = format_refusal_lines(refused)
         return _choosing(here, kind, form), refused.refusal.status
     try:
         read = tables.read(tables.read_workbook(data), sheet, said)
     except Refused as refused:
-        form.file.errors = lines(refused)
-        left = asked(sheet, refused, said)
+        form.file.errors = format_refusal_lines(refused)
+        left = build_column_questions(sheet, refused, said)
         return _choosing(here, kind, form, asked=left, token=token), refused.refusal.status
-    understood = shown(read, sheet, said)
+    understood = build_preview(read, sheet, said)
     if read.faults:
         faults = [fault(one) for one in read.faults]
         return _choosing(here, kind, faults=faults, asked=understood.asked, token=token), 422
@@ -135,12 +142,12 @@ def bring_post(place: str, kind: str) -> Any:
 
 
 def _taken_over(
-    here: Place, kind: str, entries: Sequence[Entry], form: ListFile, understood: Shown, token: str
+    here: Place, kind: str, entries: Sequence[Entry], form: ListFile, understood: ImportPreview, token: str
 ) -> Any:
     """Put it in force, once it was shown how it was read."""
     try:
         with publish() as at:
-            actions.publish(me(), here, kind, entries, at)
+            actions.publish(get_actor(), here, kind, entries, at)
     except Unseen as unseen:
         return render_template(
             "neighbourhood/lists/check.html",
@@ -155,7 +162,7 @@ def _taken_over(
             here=request.path,
         )
     except Refused as refused:
-        form.file.errors = lines(refused)
+        form.file.errors = format_refusal_lines(refused)
         return _choosing(here, kind, form), refused.refusal.status
     pending_files.drop(token)
     return redirect(url_for("neighbourhood.list_page", place=here.code, kind=kind), 303)
@@ -163,7 +170,7 @@ def _taken_over(
 
 def _mine(code: str, kind: str) -> Place:
     here = places.place(code)
-    require(may(me(), actions.ACTS[kind], here.id, here.path), NOT_ALLOWED)
+    require(may(get_actor(), actions.ACTS[kind], here.id, here.path), NOT_ALLOWED)
     return here
 
 
@@ -172,7 +179,7 @@ def _choosing(
     kind: str,
     form: ListFile | None = None,
     faults: Sequence[str] = (),
-    asked: Asked | None = None,
+    asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
     return render_template(

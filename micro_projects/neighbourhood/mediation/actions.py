@@ -6,16 +6,16 @@ import secrets
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals.finding import close_to
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.limits import whole_days
 from micro_projects.neighbourhood.mediation import notifications, queries, rules, sealing
 from micro_projects.neighbourhood.mediation.models import Mediation, MediationLine, MediationPart
@@ -29,8 +29,8 @@ from micro_projects.web.formatting import ZONE
 def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Mediation:
     """Somebody asks for it, and gets an invitation to hand to the other party: nobody is looked up."""
     permit(by, "mediation.request", place.id, place.path)
-    require(kind in rules.KINDS and prose(text), rules.SAYS_NOTHING)
-    code = base32.drawn(rules.CODE_LENGTH)
+    require(kind in rules.KINDS and clean_paragraphs(text), rules.SAYS_NOTHING)
+    code = base32.generate_code(rules.CODE_LENGTH)
     made = Mediation(
         place_id=place.id,
         token=secrets.token_urlsafe(12),
@@ -45,17 +45,17 @@ def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Med
     db.session.add(made)
     db.session.flush()
     _add_part(made, "party", by.id)
-    note(made, "request", by.id, now, prose(text), code=code)
-    journal.write(UNNAMED, "mediation.request", Subject("mediation", made.id), now)
+    note(made, "request", by.id, now, clean_paragraphs(text), code=code)
+    journal.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", made.id), now)
     return made
 
 
 def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Mediation:
     """The other party has the code: they take part, or do not want to."""
     permit(by, "mediation.join", 0, "")
-    mediation = found(queries.invited(base32.plain(typed)), rules.NO_CODE)
+    mediation = require_found(queries.invited(base32.normalize_code(typed)), rules.NO_CODE)
     there = queries.parts(mediation.id)
-    require(all(part.who != sealing.who(by.id) for part in there), rules.OWN_CODE)
+    require(all(part.who != sealing.hash_person_id(by.id) for part in there), rules.OWN_CODE)
     mediation.code = None
     asked = [_person(mediation, part) for part in there]
     if not willing:
@@ -100,7 +100,7 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     if not agreed:
         _set_aside(case)
         mediation.due_at = now + rules.TO_CHOOSE
-        journal.write(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
+        journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
         _propose(mediation, now)
         return
     mine.said = True
@@ -136,7 +136,7 @@ def _replace(mediation: Mediation, now: datetime) -> bool:
         step(mediation, "change", now, until)
     else:
         mediation.due_at = until
-        journal.write(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
+        journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
     gone.part = "aside"
     db.session.flush()
     _propose(mediation, now)
@@ -156,7 +156,7 @@ def _set_aside(case: Case) -> None:
 def _add_part(mediation: Mediation, part: str, person_id: int) -> None:
     sealed = sealing.seal(mediation.key, {"person": person_id})
     row = MediationPart(
-        mediation_id=mediation.id, part=part, who=sealing.who(person_id), person=sealed, said=None
+        mediation_id=mediation.id, part=part, who=sealing.hash_person_id(person_id), person=sealed, said=None
     )
     db.session.add(row)
     db.session.flush()
@@ -175,7 +175,7 @@ def note(mediation: Mediation, act: str, by: int | None, now: datetime, text: st
 
 def step(mediation: Mediation, act: str, now: datetime, due_at: datetime | None = None) -> None:
     """Move on, journalled without whose it is; what has ended is forgotten some years later."""
-    move(mediation, MACHINE, act, by=UNNAMED, at=now)
+    apply_transition(mediation, MACHINE, act, by=UNNAMED, at=now)
     over = mediation.state in MACHINE.finals
     mediation.due_at = now + rules.FORGOTTEN if over else due_at
     mediation.ended_at = now if over else None

@@ -25,7 +25,7 @@ LINES = {
 
 def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...]]]:
     """Each: what waits, its token, no title, until when. `own`: what the actor is known by here."""
-    own = sealing.who(actor.id) if own is None else own
+    own = sealing.hash_person_id(actor.id) if own is None else own
     cases = (
         select(literal("decide"), Mediation.token, literal(""), Mediation.due_at)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)

@@ -7,7 +7,7 @@ from wtforms import DateField, RadioField, StringField, TextAreaField
 from wtforms.fields import SelectChoice
 
 from micro_projects.neighbourhood.mediation import rules
-from micro_projects.web.forms import Form, at_most, chosen, required
+from micro_projects.web.forms import Form, at_most, require_choice, required
 
 _SAY = _l("请写一两句话。")
 
@@ -17,7 +17,7 @@ class Request(Form):
 
     kind = RadioField(
         _l("纠纷或问题类型"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(key, _l(word)) for key, word in rules.KINDS.items()],
     )
     text = TextAreaField(
@@ -37,7 +37,7 @@ class Invitation(Form):
     )
     willing = RadioField(
         _l("愿意请人调解吗？"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice("yes", _l("愿意")), SelectChoice("no", _l("不愿意"))],
     )
 

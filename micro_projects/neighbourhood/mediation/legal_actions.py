@@ -12,7 +12,7 @@ from micro_projects.community.places.queries import due_after
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.mediation import notifications, rules, sealing
 from micro_projects.neighbourhood.mediation.models import LegalQuestion
 from micro_projects.neighbourhood.mediation.sealing import UNNAMED
@@ -22,14 +22,14 @@ from micro_projects.web.access import permit
 def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
     """Read by who asks and the counsel alone."""
     permit(by, "legal.ask", place.id, place.path)
-    require(prose(text), rules.SAYS_NOTHING)
+    require(clean_paragraphs(text), rules.SAYS_NOTHING)
     key = sealing.new_key()
     row = LegalQuestion(
         place_id=place.id,
         token=secrets.token_urlsafe(12),
         key=key,
-        who=sealing.who(by.id),
-        question=sealing.seal(key, {"by": by.id, "text": prose(text)}),
+        who=sealing.hash_person_id(by.id),
+        question=sealing.seal(key, {"by": by.id, "text": clean_paragraphs(text)}),
         answer=None,
         asked_at=now,
         due_at=due_after(now, rules.ANSWER_DAYS),
@@ -38,7 +38,7 @@ def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(UNNAMED, "legal.ask", None, now, place=place.id)
+    journal.write_audit_entry(UNNAMED, "legal.ask", None, now, place=place.id)
     notifications.tell((one.person_id for one in people.holders(place.path, now, ("counsel",))), now)
     return row
 
@@ -47,11 +47,11 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
     """What the law says, and what can be done."""
     permit(by, "legal.answer", place.id, place.path)
     require(row.answered_at is None, rules.ANSWERED)
-    require(row.who != sealing.who(by.id), rules.OWN_QUESTION)
-    require(prose(text), rules.SAYS_NOTHING)
-    row.answer = sealing.seal(row.key, {"by": by.id, "text": prose(text)})
+    require(row.who != sealing.hash_person_id(by.id), rules.OWN_QUESTION)
+    require(clean_paragraphs(text), rules.SAYS_NOTHING)
+    row.answer = sealing.seal(row.key, {"by": by.id, "text": clean_paragraphs(text)})
     row.answered_at, row.due_at = now, now + rules.FORGOTTEN
-    journal.write(UNNAMED, "legal.answer", None, now, place=place.id)
+    journal.write_audit_entry(UNNAMED, "legal.answer", None, now, place=place.id)
     notifications.tell([sealing.opened(row.key, row.question)["by"]], now)
 
 
@@ -61,11 +61,11 @@ def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
     require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)
     if row.answered_at is not None or row.late:
         row.key, row.due_at = None, None
-        journal.write(UNNAMED, "legal.forget", None, now, place=row.place_id)
+        journal.write_audit_entry(UNNAMED, "legal.forget", None, now, place=row.place_id)
         return
     row.late, row.due_at = True, now + rules.FORGOTTEN
     place = db.session.get_one(Place, row.place_id)
-    journal.write(UNNAMED, "legal.overdue", None, now, place=row.place_id)
+    journal.write_audit_entry(UNNAMED, "legal.overdue", None, now, place=row.place_id)
     committee = [one.person_id for one in people.holders(place.path, now, ("committee",))]
     counsel = [one.person_id for one in people.holders(place.path, now, ("counsel",))]
     notifications.remind(committee, place.code, now, counsel=bool(counsel))

@@ -15,10 +15,10 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.mediation import forms, legal_actions, queries, sealing
 from micro_projects.neighbourhood.mediation.views import secret_page
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/c/<place>/legal/new")
@@ -29,8 +29,10 @@ def ask_counsel(place: str) -> Any:
 
 
 def _asking(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
-    counsel = queries.counsel_for(me().id, place, now())
-    return secret_page("ask.html", place=place, form=form, counsel=counsel, extra=lines(refused))
+    counsel = queries.counsel_for(get_actor().id, place, now())
+    return secret_page(
+        "ask.html", place=place, form=form, counsel=counsel, extra=format_refusal_lines(refused)
+    )
 
 
 @bp.post("/c/<place>/legal/new")
@@ -40,10 +42,10 @@ def ask_counsel_post(place: str) -> Any:
     community, form = places.community(place), forms.Question()
     return handle_form(
         form,
-        lambda at: legal_actions.ask(me(), community, form.text.data, at),
+        lambda at: legal_actions.ask(get_actor(), community, form.text.data, at),
         lambda refused: _asking(community, form, refused),
         lambda made: url_for("neighbourhood.legal_question", token=made.token),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -55,9 +57,9 @@ def legal_question(token: str) -> Any:
 
 
 def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any:
-    row, place = queries.question(me(), token)
+    row, place = queries.question(get_actor(), token)
     question, answer = sealing.opened(row.key, row.question), sealing.opened(row.key, row.answer)
-    own = row.who == sealing.who(me().id)
+    own = row.who == sealing.hash_person_id(get_actor().id)
     return secret_page(
         "question.html",
         question=row,
@@ -68,7 +70,7 @@ def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any
         names=people.names([one["by"] for one in (question, answer) if one]),
         by=(question["by"], answer.get("by")),
         form=form if row.answered_at is None and not own else None,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -79,8 +81,8 @@ def answer_question(token: str) -> Any:
     form = forms.Answer()
 
     def do(at: datetime) -> None:
-        row, place = queries.question(me(), token)
-        legal_actions.answer(me(), row, place, form.text.data, at)
+        row, place = queries.question(get_actor(), token)
+        legal_actions.answer(get_actor(), row, place, form.text.data, at)
 
     return handle_form(
         form, do, lambda refused: _page(token, form, refused), url_for("neighbourhood.private")

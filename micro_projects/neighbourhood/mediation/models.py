@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, never_deleted, only_steps
+from micro_projects.db.triggers import append_only, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.mediation.rules import KINDS, MACHINE
 
@@ -85,7 +85,7 @@ class LegalQuestion(Base):
     answered_at: Mapped[datetime | None]
 
 
-only_steps("mediation", MACHINE)
+enforce_transitions("mediation", MACHINE)
 for table in ("mediation", "mediation_part", "legal_question"):
     never_deleted(table)
 append_only("mediation_line")

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.letters import actions as inbox
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 WAITS = N_("您的申请有新进展，请登录后查看。")
 LATE = N_("居民问法律顾问的一个问题逾期没有答复，请提醒法律顾问。")
@@ -17,9 +17,11 @@ URL = "/private"
 
 def tell(people: Iterable[int | None], now: datetime) -> None:
     """The same words, whatever it is about."""
-    inbox.press(people, say(WAITS), URL, now)
+    inbox.press(people, build_message(WAITS), URL, now)
 
 
 def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:
     """The committee: somebody waits for an answer; not who, nor for which."""
-    inbox.send(people, say(LATE if counsel else NOBODY), f"/c/{place}/mediation", now, at_once=True)
+    inbox.send_notification(
+        people, build_message(LATE if counsel else NOBODY), f"/c/{place}/mediation", now, at_once=True
+    )

@@ -14,7 +14,7 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.mediation import rules, sealing
 from micro_projects.neighbourhood.mediation.models import (
     LegalQuestion,
@@ -46,9 +46,11 @@ class Case(NamedTuple):
 
 def case(by: Actor, token: str) -> Case:
     """The mediation of an address, for its parties and the mediator they accepted; for everybody else there is none."""
-    mediation = found(db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE)
-    there, own = parts(mediation.id), sealing.who(by.id)
-    mine = found(next((part for part in there if part.who == own), None), rules.NO_CASE)
+    mediation = require_found(
+        db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE
+    )
+    there, own = parts(mediation.id), sealing.hash_person_id(by.id)
+    mine = require_found(next((part for part in there if part.who == own), None), rules.NO_CASE)
     require(mediation.key is not None and _readable([(mediation, mine)]), rules.NO_CASE)
     return Case(mediation, there, mine)
 
@@ -129,7 +131,7 @@ def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tupl
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
         .where(
-            MediationPart.who == sealing.who(person_id),
+            MediationPart.who == sealing.hash_person_id(person_id),
             Mediation.key.is_not(None),
             or_(
                 MediationPart.part.in_(rules.PARTIES),
@@ -146,14 +148,14 @@ def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tupl
 
 def has_any(person_id: int) -> bool:
     """Whether somebody has a mediation or a legal question that is not forgotten: the journal does not tell."""
-    own = (LegalQuestion.who == sealing.who(person_id)) & LegalQuestion.key.is_not(None)
+    own = (LegalQuestion.who == sealing.hash_person_id(person_id)) & LegalQuestion.key.is_not(None)
     return bool(_readable(_own(person_id)) or db.session.scalar(select(LegalQuestion.id).where(own).limit(1)))
 
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:
     """Mediators in office for a community, with how many cases each has now: two statements."""
     there = {one.person_id for one in people.holders(place.path, now, rules.OFFICES)}
-    keys = {sealing.who(person): person for person in there}
+    keys = {sealing.hash_person_id(person): person for person in there}
     query = (
         select(MediationPart.who, func.count())
         .join(Mediation, Mediation.id == MediationPart.mediation_id)
@@ -187,7 +189,7 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
 
     def in_office(part: MediationPart, key: bytes | None, path: str) -> bool:
         person = sealing.opened(key, part.person)["person"]
-        return any((person, above) in held for above in people.above(path))
+        return any((person, above) in held for above in people.list_ancestor_paths(path))
 
     return [part for part, key, path in rows if not in_office(part, key, path)]
 
@@ -198,9 +200,9 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
 def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
     """A legal question, for who asked it and the community's counsel."""
     query = select(LegalQuestion, Place).join(Place, Place.id == LegalQuestion.place_id)
-    row = found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
+    row = require_found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
     asked, place = row[0], row[1]
-    theirs = asked.who == sealing.who(by.id) or by.holds(COUNSEL, place.path)
+    theirs = asked.who == sealing.hash_person_id(by.id) or by.holds(COUNSEL, place.path)
     require(theirs and asked.key is not None, rules.NO_CASE)
     return asked, place
 
@@ -212,7 +214,9 @@ def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
     query = (
         select(LegalQuestion)
         .join(Place, Place.id == LegalQuestion.place_id)
-        .where(LegalQuestion.key.is_not(None), or_(LegalQuestion.who == sealing.who(by.id), *open_))
+        .where(
+            LegalQuestion.key.is_not(None), or_(LegalQuestion.who == sealing.hash_person_id(by.id), *open_)
+        )
         .order_by(LegalQuestion.id.desc())
         .limit(paging.SIZE + 1)
     )

@@ -38,7 +38,7 @@ def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
     return found
 
 
-def who(person_id: int) -> bytes:
+def hash_person_id(person_id: int) -> bytes:
     """By which somebody's cases are found."""
     return people.vault().index(BOUND, str(person_id))
 

@@ -9,7 +9,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.mediation import notifications, queries, rules
 from micro_projects.neighbourhood.mediation.actions import note, step
 from micro_projects.neighbourhood.mediation.models import Mediation
@@ -25,10 +25,10 @@ def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = Fals
     permit(by, "mediation.speak", 0, "")
     require(case.mediation.state == "talking", rules.NOT_NOW)
     require(not sitting or case.mine.part == "mediator", rules.NOT_NOW)
-    require(prose(text), rules.SAYS_NOTHING)
-    note(case.mediation, "sitting" if sitting else "say", by.id, now, prose(text))
+    require(clean_paragraphs(text), rules.SAYS_NOTHING)
+    note(case.mediation, "sitting" if sitting else "say", by.id, now, clean_paragraphs(text))
     case.mediation.due_at = now + rules.TO_TALK
-    journal.write(UNNAMED, "mediation.say", Subject("mediation", case.mediation.id), now)
+    journal.write_audit_entry(UNNAMED, "mediation.say", Subject("mediation", case.mediation.id), now)
     _tell_others(by, case, now)
 
 
@@ -36,11 +36,11 @@ def draft(by: Actor, case: Case, text: str, perform_by: date, now: datetime) -> 
     """The mediator writes down what both agreed on, and until when it is to be done."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
-    require(prose(text), rules.SAYS_NOTHING)
+    require(clean_paragraphs(text), rules.SAYS_NOTHING)
     today = now.astimezone(ZONE).date()
     require(today < perform_by <= today + rules.LONGEST_TERM, rules.WRONG_DAY)
     _ask_anew(case)
-    note(case.mediation, "draft", by.id, now, prose(text), until=perform_by.isoformat())
+    note(case.mediation, "draft", by.id, now, clean_paragraphs(text), until=perform_by.isoformat())
     step(case.mediation, "draft", now, now + rules.TO_SIGN)
     _tell_others(by, case, now)
 
@@ -91,8 +91,8 @@ def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
     """The mediator sees no agreement, and says where the parties can turn."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
-    require(prose(text), rules.SAYS_NOTHING)
-    note(case.mediation, "fail", by.id, now, prose(text))
+    require(clean_paragraphs(text), rules.SAYS_NOTHING)
+    note(case.mediation, "fail", by.id, now, clean_paragraphs(text))
     step(case.mediation, "fail", now)
     _tell_others(by, case, now)
 
@@ -103,7 +103,7 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
     require(mediation.due_at is not None and mediation.due_at <= now, rules.NOT_DUE)
     if mediation.state in MACHINE.finals:
         mediation.key, mediation.due_at = None, None  # nobody can read it any more
-        journal.write(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
+        journal.write_audit_entry(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
         return
     case = Case(mediation, there := queries.parts(mediation.id), there[0])
     told = _readers(case)

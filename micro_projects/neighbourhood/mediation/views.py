@@ -21,12 +21,12 @@ from micro_projects.neighbourhood.mediation import talking_actions as talking
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import adding
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.transactions import begin_create
 
 
 def secret_page(template: str, **facts: Any) -> Any:
@@ -62,13 +62,13 @@ def private() -> Any:
 
 
 def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
-    who = me()
+    who = get_actor()
     community = db.session.get(Place, who.rolls[0].place_id) if who.rolls else None
     return secret_page(
         "private.html",
         place=community,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         mediations=queries.mine(who.id, paging.after_id("cases")),
         questions=queries.questions(who, paging.after_id("questions")),
     )
@@ -81,7 +81,7 @@ def answer_invitation() -> Any:
     form = forms.Invitation()
     return handle_form(
         form,
-        lambda at: actions.answer_invitation(me(), form.code.data, form.willing.data == "yes", at),
+        lambda at: actions.answer_invitation(get_actor(), form.code.data, form.willing.data == "yes", at),
         lambda refused: _private(form, refused),
         lambda made: (
             url_for("neighbourhood.mediation_case", token=made.token)
@@ -105,10 +105,12 @@ def request_mediation_post(place: str) -> Any:
     community, form = places.community(place), forms.Request()
     return handle_form(
         form,
-        lambda at: actions.request(me(), community, form.kind.data, form.text.data, at),
-        lambda refused: secret_page("request.html", place=community, form=form, extra=lines(refused)),
+        lambda at: actions.request(get_actor(), community, form.kind.data, form.text.data, at),
+        lambda refused: secret_page(
+            "request.html", place=community, form=form, extra=format_refusal_lines(refused)
+        ),
         lambda made: url_for("neighbourhood.mediation_case", token=made.token),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -120,11 +122,11 @@ def mediation_case(token: str) -> Any:
 
 
 def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
-    case = queries.case(me(), token)
+    case = queries.case(get_actor(), token)
     row, mine = case.mediation, case.mine
     course = queries.course(case)
     party = mine.part in rules.PARTIES
-    shows(_questions(course))
+    record_version(_questions(course))
     return secret_page(
         "mediation.html",
         case=row,
@@ -133,7 +135,7 @@ def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
         code=base32.grouped(course[0].code, rules.CODE_GROUP) if row.state == "requested" else "",
         asked=party and mine.said is None,
         proposed=next((line.by for line in reversed(course) if line.act == "propose"), ""),
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         told=next(iter(sent), ""),
         forms=_forms(row.state, mine.part == "mediator") | sent,
     )
@@ -165,7 +167,7 @@ def _yes() -> bool:
 def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, name: str = "") -> Any:
     return handle_form(
         form,
-        lambda at: do(queries.case(me(), token), at),
+        lambda at: do(queries.case(get_actor(), token), at),
         lambda refused: _page(token, refused, **({name: form} if name else {})),
         url_for("neighbourhood.mediation_case", token=token),
     )
@@ -174,7 +176,7 @@ def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, na
 def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> Any:
     def do(case: Case, at: datetime) -> None:
         require_unchanged(_questions(queries.course(case)))
-        give(me(), case, _yes(), at)
+        give(get_actor(), case, _yes(), at)
 
     return _step(token, do)
 
@@ -192,7 +194,7 @@ def recuse_mediator(token: str) -> Any:
     """The mediator has to do with it."""
     return handle_form(
         None,
-        lambda at: actions.recuse(me(), queries.case(me(), token), at),
+        lambda at: actions.recuse(get_actor(), queries.case(get_actor(), token), at),
         lambda refused: _page(token, refused),
         url_for("neighbourhood.private"),  # the case is not theirs any more
     )
@@ -203,7 +205,7 @@ def recuse_mediator(token: str) -> Any:
 def say_in_mediation(token: str) -> Any:
     """A word for the others."""
     form = forms.Say()
-    return _step(token, lambda case, at: talking.say(me(), case, form.text.data, at), form, "say")
+    return _step(token, lambda case, at: talking.say(get_actor(), case, form.text.data, at), form, "say")
 
 
 @bp.post("/mediations/<token>/sitting")
@@ -212,7 +214,10 @@ def sitting(token: str) -> Any:
     """When and where they meet."""
     form = forms.Sitting(prefix="at-")
     return _step(
-        token, lambda case, at: talking.say(me(), case, form.text.data, at, sitting=True), form, "sitting"
+        token,
+        lambda case, at: talking.say(get_actor(), case, form.text.data, at, sitting=True),
+        form,
+        "sitting",
     )
 
 
@@ -224,7 +229,7 @@ def draft_agreement(token: str) -> Any:
 
     def do(case: Case, at: datetime) -> None:
         until: date = form.until.data
-        talking.draft(me(), case, form.text.data, until, at)
+        talking.draft(get_actor(), case, form.text.data, until, at)
 
     return _step(token, do, form, "draft")
 
@@ -240,14 +245,14 @@ def answer_agreement(token: str) -> Any:
 @allow("mediation.speak")
 def answer_kept(token: str) -> Any:
     """Whether it was kept."""
-    return _step(token, lambda case, at: talking.answer_kept(me(), case, _yes(), at))
+    return _step(token, lambda case, at: talking.answer_kept(get_actor(), case, _yes(), at))
 
 
 @bp.post("/mediations/<token>/leave")
 @allow("mediation.speak")
 def leave_mediation(token: str) -> Any:
     """No longer."""
-    return _step(token, lambda case, at: talking.leave(me(), case, at))
+    return _step(token, lambda case, at: talking.leave(get_actor(), case, at))
 
 
 @bp.post("/mediations/<token>/fail")
@@ -255,4 +260,4 @@ def leave_mediation(token: str) -> Any:
 def fail_mediation(token: str) -> Any:
     """No agreement, says the mediator."""
     form = forms.Failure(prefix="no-")
-    return _step(token, lambda case, at: talking.fail(me(), case, form.text.data, at), form, "fail")
+    return _step(token, lambda case, at: talking.fail(get_actor(), case, form.text.data, at), form, "fail")

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
@@ -21,9 +21,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import prose
+from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
-from micro_projects.neighbourhood.service_requests.dispatching import assign, note, pack_of
+from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign, pack_of
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.proposals.proposal import queries as proposals
@@ -57,7 +57,7 @@ def report(
     """Somebody reports something about a project. `stranger`: the visitor, or whom a worker helps; `resident`: whom
     they help, known by the roll."""
     require(topic in rules.TOPICS, rules.NO_TOPIC)
-    text = fit(text)
+    text = clean_public_text(text)
     who = speaking(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
     firm_id = _warrants(about, now)
     made = _register(about, rules.kind_of(topic, firm_id is not None), topic, who.reporter.id, firm_id, now)
@@ -101,14 +101,18 @@ def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, no
     made.helper_id = helper.id if helper else None
     alt = " ".join(text.split())  # what the photo shows, in the words of who took it
     file = (
-        keep(reporter, photo, made.ref, made.place_id, made.path, alt, now, public=shown) if photo else None
+        attach_file(reporter, photo, made.ref, made.place_id, made.path, alt, now, public=shown)
+        if photo
+        else None
     )
-    turn = note(
+    turn = add_history_entry(
         made, "report", reporter, now, text, file_id=file.id if file else None, helper=helper, shown=shown
     )
-    conduct_actions.note_said("matter", turn.id, reporter.id, made.place_id, now)
+    conduct_actions.register_contribution("matter", turn.id, reporter.id, made.place_id, now)
     behalf = reporter.id if helper else None
-    journal.write(helper or reporter, "matter.report", made.ref, now, on_behalf_of=behalf, kind=made.kind)
+    journal.write_audit_entry(
+        helper or reporter, "matter.report", made.ref, now, on_behalf_of=behalf, kind=made.kind
+    )
 
 
 def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
@@ -116,10 +120,10 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
     if queries.has_open(project.id, "unsolved"):
         return
     made = _register(project, "unsolved", "other", _wanted_by(project), None, now)
-    note(made, "report", CLOCK_ACTOR, now)
-    journal.write(by, "matter.report", made.ref, now, kind=made.kind)
+    add_history_entry(made, "report", CLOCK_ACTOR, now)
+    journal.write_audit_entry(by, "matter.report", made.ref, now, kind=made.kind)
     _dispatch(made, now)
-    notifications.to([made.reporter_id], notifications.UNSOLVED, made, now)
+    notifications.notify_about_request([made.reporter_id], notifications.UNSOLVED, made, now)
 
 
 def _wanted_by(project: Project) -> int:
@@ -133,9 +137,9 @@ def _wanted_by(project: Project) -> int:
     return next((one for one in reporters if one in able), project.author_id)
 
 
-def fit(text: str) -> str:
+def clean_public_text(text: str) -> str:
     """What somebody wrote for everybody to read: something, not too long, and nobody's number in it."""
-    text = prose(text)
+    text = clean_paragraphs(text)
     require(text, rules.SAYS_NOTHING)
     require(len(text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
     require(not rules.tells_contact(text), rules.HAS_CONTACT)
@@ -144,7 +148,7 @@ def fit(text: str) -> str:
 
 def _introduce(by: Actor, stranger: Stranger, now: datetime) -> Actor:
     """Make somebody known by a code; name and contact are sealed under a key of their own."""
-    code = base32.drawn(rules.CODE_LENGTH)
+    code = base32.generate_code(rules.CODE_LENGTH)
     person = people_actions.add_person(by, stranger.name, now, contact=stranger.contact, follow_code=code)
     return Actor(person.id, person.public_name)
 
@@ -208,5 +212,5 @@ def _dispatch(matter: Matter, now: datetime) -> None:
 def dispatch(matter: Matter, office: str, now: datetime) -> None:
     """To the office that a rule names, never one that somebody chose (派遣)."""
     assign(matter, office, now)
-    move(matter, MACHINE, "dispatch", by=CLOCK_ACTOR, at=now, office=matter.office)
+    apply_transition(matter, MACHINE, "dispatch", by=CLOCK_ACTOR, at=now, office=matter.office)
     disclosing.opened(matter, now)

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
-from micro_projects.community.letters.actions import together
+from micro_projects.community.journal.actions import apply_transition
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import many
 from micro_projects.execution.firms.suspension_actions import suspend
@@ -16,11 +16,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
-from micro_projects.neighbourhood.service_requests.dispatching import assign_all, note, turn
+from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign_all, turn
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 
 def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
@@ -41,17 +41,17 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
     for one in matters:
         one.overdue_at = one.overdue_at or now
     assign_all(matters, rules.ABOVE[office], now, reporters)
-    with many(), together():
+    with many(), batch_notifications():
         for one in matters:
-            journal.write(by, "matter.overdue", one.ref, now, was=office, office=one.office)
-            notifications.to(
+            journal.write_audit_entry(by, "matter.overdue", one.ref, now, was=office, office=one.office)
+            notifications.notify_about_request(
                 reporters[one.id], notifications.ON if one.office != office else notifications.STILL, one, now
             )
             disclosing.overdue(one, office, until, now)
     if office == "contractor":  # a defect left lying is a ground for not contracting the firm for a while
         for one in matters:
             assert one.about_id is not None
-            why = say(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
+            why = build_message(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
             suspend(by, projects.by_id(one.about_id), "defect", why, now, known_at=one.reported_at)
 
 
@@ -59,18 +59,18 @@ def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
     """Four weeks after the answer: is it still solved?"""
     permit(by, "matter.ask_again", matter.place_id, matter.path)
     require(matter.asked == 1 and _is_due(matter, now), rules.NOT_DUE)
-    note(matter, "ask_again", by, now)
+    add_history_entry(matter, "ask_again", by, now)
     matter.asked, matter.due_at = 2, now + rules.REPLY
     db.session.flush()
-    journal.write(by, "matter.ask_again", matter.ref, now)
-    notifications.to(queries.asked(matter), notifications.ASK_AGAIN, matter, now)
+    journal.write_audit_entry(by, "matter.ask_again", matter.ref, now)
+    notifications.notify_about_request(queries.asked(matter), notifications.ASK_AGAIN, matter, now)
 
 
 def rest(by: Actor, matter: Matter, now: datetime) -> None:
     """Nobody replied to the second question: what was said at the first one stands; if nothing was, no reply."""
     permit(by, "matter.rest", matter.place_id, matter.path)
     require(matter.asked == 2 and _is_due(matter, now), rules.NOT_DUE)
-    move(matter, MACHINE, "close" if matter.state == "solved" else "lapse", by=by, at=now)
+    apply_transition(matter, MACHINE, "close" if matter.state == "solved" else "lapse", by=by, at=now)
     matter.due_at = None
     db.session.flush()
     disclosing.closed(matter, now)

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, and_, case, exists, func, or_, select
 
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
@@ -34,7 +34,7 @@ def defects_passed_on(project_id: int) -> list[tuple[Matter, datetime | None]]:
 
 @built_once
 def _select_defects_passed_on(project_id: int) -> Select[Matter, datetime]:
-    its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), another(Matter, "own")
+    its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), get_alias(Matter, "own")
     passed = select(func.max(MatterTurn.at)).where(*its)
     known = select(func.min(own.reported_at)).join(Contractor, Contractor.person_id == own.reporter_id)
     known = known.where(Contractor.id == Matter.firm_id, Matter.topic == "danger")

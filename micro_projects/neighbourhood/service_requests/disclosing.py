@@ -10,7 +10,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, OFFICES
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPENED = {
     "concern": N_("居民对项目%(about)s反映了一个问题，编号%(matter)s，须在%(due)s前答复。"),
@@ -51,44 +51,44 @@ assert set(CLOSED) == MACHINE.finals
 def opened(matter: Matter, now: datetime) -> None:
     """Reported and dispatched."""
     about = {"about": matter.about_code} if matter.about_id else {}
-    words = say(OPENED[matter.kind], **about, matter=matter.code, due=matter.due_at)
+    words = build_message(OPENED[matter.kind], **about, matter=matter.code, due=matter.due_at)
     project = {"project": matter.about_code} if matter.about_id else {}
     _disclose("matter.opened", matter, words, now, **project, until=_until(matter))
 
 
 def answered(matter: Matter, now: datetime) -> None:
     """Answered; by which office."""
-    _disclose("matter.answered", matter, say(ANSWERED, matter=matter.code), now)
+    _disclose("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now)
 
 
 def reopened(matter: Matter, now: datetime) -> None:
     """The reporter said no."""
-    words = say(REOPENED, matter=matter.code, due=matter.due_at)
+    words = build_message(REOPENED, matter=matter.code, due=matter.due_at)
     _disclose("matter.reopened", matter, words, now, until=_until(matter), reopened=matter.reopened)
 
 
 def closed(matter: Matter, now: datetime, other: str = "") -> None:
     """How it ended; `other` is the matter it was joined to."""
     more = {"other": other} if other else {}
-    words = say(CLOSED[matter.state], matter=matter.code, **more)
+    words = build_message(CLOSED[matter.state], matter=matter.code, **more)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=other or None)
 
 
 def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
     """Who has it cannot pay for it: anybody may make a proposal of it, `throughout` or while proposals are taken."""
-    words = say(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
+    words = build_message(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
     _disclose("matter.costly", matter, words, now, until=_until(matter))
 
 
 def proposed(matter: Matter, now: datetime, *, by_council: bool = False) -> None:
     """Somebody did. A draft is nobody else's: its code comes with the proposal."""
-    words = say(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
+    words = build_message(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
     _disclose("matter.proposed", matter, words, now)
 
 
 def resumed(matter: Matter, now: datetime) -> None:
     """No project came of it."""
-    words = say(RESUMED, matter=matter.code, due=matter.due_at)
+    words = build_message(RESUMED, matter=matter.code, due=matter.due_at)
     _disclose("matter.resumed", matter, words, now, until=_until(matter))
 
 
@@ -103,7 +103,7 @@ def built(
 ) -> None:
     """It is a project now."""
     chosen = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
-    words = say(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
+    words = build_message(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
 
 
@@ -111,7 +111,7 @@ def built(
 def overdue(matter: Matter, office: str, until: datetime, now: datetime) -> None:
     """Not answered in time: by whom, and who has it now."""
     facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}
-    words = say(OVERDUE[office], matter=matter.code, due=until)
+    words = build_message(OVERDUE[office], matter=matter.code, due=until)
     _disclose("matter.overdue", matter, words, now, **facts, held_by=office)
 
 

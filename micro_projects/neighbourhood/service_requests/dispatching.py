@@ -53,9 +53,9 @@ def assign_all(
         if len(matters) > rules.ONE_BY_ONE:
             told |= {person: told.get(person, 0) + 1 for person in holds}
         else:
-            notifications.to(holds, notifications.TO_ANSWER, matter, now)
+            notifications.notify_about_request(holds, notifications.TO_ANSWER, matter, now)
             copied = found.by_office.get(rules.copied(matter.office, matter.kind), frozenset())
-            notifications.to(copied - aside - holds, notifications.TO_KNOW, matter, now)
+            notifications.notify_about_request(copied - aside - holds, notifications.TO_KNOW, matter, now)
     for person, number in told.items():
         notifications.many(person, number, now)
     db.session.flush()
@@ -67,8 +67,10 @@ def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
     aside = apart(matter, found.names)
     office = rules.first_free(office, found.by_office, aside)
     if office != matter.office:  # else who has it does all of it
-        note(matter, "invite", by, now, office=office)
-        notifications.to(found.by_office.get(office, frozenset()) - aside, notifications.TO_HELP, matter, now)
+        add_history_entry(matter, "invite", by, now, office=office)
+        notifications.notify_about_request(
+            found.by_office.get(office, frozenset()) - aside, notifications.TO_HELP, matter, now
+        )
     return office != matter.office
 
 
@@ -118,7 +120,7 @@ def answers_as(by: Actor, office: str, matter: Matter) -> bool:
     return by.holds(frozenset({office}), matter.home)
 
 
-def note(
+def add_history_entry(
     matter: Matter,
     act: str,
     by: Actor,

@@ -12,7 +12,7 @@ from micro_projects.community.people.jobs import AT_ONCE
 from micro_projects.community.people.models import Account, PersonSecret, RoleHolding, RollEntry
 from micro_projects.community.people.own_data.actions import forget_person
 from micro_projects.community.people.own_data.rules import KEPT
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -24,7 +24,7 @@ from micro_projects.neighbourhood.service_requests.queries import OPEN
 
 def select_forgotten(ended: Moment) -> Select[int]:
     """People known by a code alone whose matter, or what it was joined to, had ended by then; objectors likewise."""
-    own = another(Matter, "own")
+    own = get_alias(Matter, "own")
     needed = exists().where(
         own.reporter_id == PersonSecret.person_id,
         Matter.id == func.coalesce(own.joined_id, own.id),

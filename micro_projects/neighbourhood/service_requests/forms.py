@@ -12,7 +12,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import Stranger
-from micro_projects.web.forms import Form, ValidationError, at_most, chosen, required
+from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
 
 
 def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
@@ -25,7 +25,7 @@ class Report(Form):
 
     topic = RadioField(
         _l("问题类型"),
-        [chosen()],
+        [require_choice()],
         description=_l("马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
         choices=[SelectChoice(key, _l(word)) for key, word in rules.TOPICS.items()],
     )
@@ -96,7 +96,7 @@ class Reply(Form):
 
     solved = RadioField(
         _l("解决了吗？"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice("yes", _l("解决了")), SelectChoice("no", _l("还没有解决"))],
     )
     text = TextAreaField(
@@ -123,7 +123,7 @@ class Reply(Form):
 class Join(Form):
     """Another matter about the same thing."""
 
-    other = SelectField(_l("和哪一件是同一件事"), [chosen()], choices=[])
+    other = SelectField(_l("和哪一件是同一件事"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, others: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -7,22 +7,22 @@ from datetime import datetime
 from sqlalchemy import update
 
 from micro_projects.community.files import queries as files
-from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
-from micro_projects.neighbourhood.service_requests.actions import fit
+from micro_projects.neighbourhood.service_requests.actions import clean_public_text
 from micro_projects.neighbourhood.service_requests.dispatching import (
+    add_history_entry,
     apart,
     assign,
     handles,
-    note,
     require_somebody_left,
 )
 from micro_projects.neighbourhood.service_requests.joining_queries import is_joinable, is_like
@@ -39,16 +39,16 @@ def answer(
     permit(by, "matter.answer", matter.place_id, matter.path)
     require(handles(by, matter), rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")
-    text = fit(text)
-    file = keep(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
+    text = clean_public_text(text)
+    file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
     if matter.office != "contractor":  # whoever answers has read it; a firm does not decide what is shown
         _show(matter, now)
-    note(matter, "answer", by, now, text, file_id=file.id if file else None)
-    move(matter, MACHINE, "answer", by=by, at=now, office=matter.office)
+    add_history_entry(matter, "answer", by, now, text, file_id=file.id if file else None)
+    apply_transition(matter, MACHINE, "answer", by=by, at=now, office=matter.office)
     matter.answered_at = matter.answered_at or now
     matter.asked, matter.due_at = 1, now + rules.ASK_AGAIN
     db.session.flush()
-    notifications.to(queries.asked(matter), notifications.ANSWERED, matter, now)
+    notifications.notify_about_request(queries.asked(matter), notifications.ANSWERED, matter, now)
     disclosing.answered(matter, now)
 
 
@@ -57,7 +57,7 @@ def send_back(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     permit(by, "matter.return", matter.place_id, matter.path)
     _require_open(by, matter)
     require(not matter.returned and rules.ABOVE[matter.office] != matter.office, rules.RETURNED)
-    note(matter, "return", by, now, fit(text))
+    add_history_entry(matter, "return", by, now, clean_public_text(text))
     matter.returned = True
     _hand(by, matter, "matter.return", rules.ABOVE[matter.office], now)
 
@@ -68,7 +68,7 @@ def pass_on(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     _require_open(by, matter)
     require(matter.firm_id is not None and matter.office != "contractor", rules.NO_FIRM)
     require(not firm_reported(matter), rules.FIRM_REPORTED)
-    note(matter, "pass_on", by, now, fit(text))
+    add_history_entry(matter, "pass_on", by, now, clean_public_text(text))
     _hand(by, matter, "matter.pass_on", "contractor", now)
 
 
@@ -87,7 +87,7 @@ def _require_open(by: Actor, matter: Matter) -> None:
 def _hand(by: Actor, matter: Matter, act: str, office: str, now: datetime) -> None:
     was = matter.office
     assign(matter, office, now)
-    journal.write(by, act, matter.ref, now, was=was, office=matter.office)
+    journal.write_audit_entry(by, act, matter.ref, now, was=was, office=matter.office)
 
 
 def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
@@ -99,14 +99,14 @@ def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
     told = queries.reporters(matter)
     names = queries.holders(matter.path, None, now).names
     require_somebody_left(other, apart(matter, names, told), now)
-    note(matter, "join", by, now, other.code)
+    add_history_entry(matter, "join", by, now, other.code)
     # those joined before move along, so that nobody has to follow a chain
     db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=other.id))
     matter.joined_id = other.id
-    move(matter, MACHINE, "join", by=by, at=now, other=other.code)
+    apply_transition(matter, MACHINE, "join", by=by, at=now, other=other.code)
     matter.due_at = None
     db.session.flush()
-    notifications.to(told, notifications.JOINED, matter, now)
+    notifications.notify_about_request(told, notifications.JOINED, matter, now)
     disclosing.closed(matter, now, other.code)
     signals.watch(other, now)
 
@@ -116,7 +116,7 @@ def show(by: Actor, matter: Matter, now: datetime) -> None:
     permit(by, "matter.show", matter.place_id, matter.path)
     require(may_show(by, matter), rules.NOT_YOURS)
     require(_show(matter, now), rules.SEEN)
-    journal.write(by, "matter.show", matter.ref, now)
+    journal.write_audit_entry(by, "matter.show", matter.ref, now)
 
 
 def may_show(by: Actor | None, matter: Matter) -> bool:
@@ -132,7 +132,7 @@ def may_show(by: Actor | None, matter: Matter) -> bool:
 
 
 def _show(matter: Matter, now: datetime) -> int:
-    unseen = [turn for turn in queries.course(matter) if turn.shown_at is None]
+    unseen = [turn for turn in queries.load_history(matter) if turn.shown_at is None]
     hidden = conduct.hidden("matter", [turn.id for turn in unseen]) if unseen else {}
     pictures = files.by_ids(turn.file_id for turn in unseen if turn.id not in hidden)
     for turn in unseen:
@@ -147,6 +147,6 @@ def reveal(by: Actor, matter: Matter, now: datetime) -> tuple[str, str]:
     """How to reach somebody who left their name and number for that: (name, contact). Journalled."""
     permit(by, "matter.reveal", matter.place_id, matter.path)
     require(matter.office != "contractor" and handles(by, matter), rules.NOT_YOURS)
-    contact = found(people.secret(matter.reporter_id, "contact"), rules.NO_CONTACT)
-    journal.write(by, "matter.reveal", matter.ref, now)
+    contact = require_found(people.secret(matter.reporter_id, "contact"), rules.NO_CONTACT)
+    journal.write_audit_entry(by, "matter.reveal", matter.ref, now)
     return people.secret(matter.reporter_id, "name") or "", contact

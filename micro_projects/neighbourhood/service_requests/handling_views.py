@@ -15,12 +15,12 @@ from micro_projects.neighbourhood.service_requests.forms import Answer, Join, Re
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.pages import matter_page
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, pressed
+from micro_projects.web.transactions import begin_form_write, begin_write
 
 
 @bp.post("/matters/<code>/answer")
@@ -30,7 +30,9 @@ def answer(code: str) -> Any:
     form = Answer()
 
     def do(matter: Matter, at: datetime) -> None:
-        actions.answer(me(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or "")
+        actions.answer(
+            get_actor(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or ""
+        )
 
     return step(code, "answer", form, do)
 
@@ -41,7 +43,7 @@ def send_back(code: str) -> Any:
     """Not ours, with the reason."""
     form = Reason(prefix="back-")
     return step(
-        code, "send_back", form, lambda matter, at: actions.send_back(me(), matter, form.text.data, at)
+        code, "send_back", form, lambda matter, at: actions.send_back(get_actor(), matter, form.text.data, at)
     )
 
 
@@ -50,7 +52,9 @@ def send_back(code: str) -> Any:
 def pass_on(code: str) -> Any:
     """The firm has to mend it."""
     form = Reason(prefix="on-")
-    return step(code, "pass_on", form, lambda matter, at: actions.pass_on(me(), matter, form.text.data, at))
+    return step(
+        code, "pass_on", form, lambda matter, at: actions.pass_on(get_actor(), matter, form.text.data, at)
+    )
 
 
 @bp.post("/matters/<code>/join")
@@ -59,7 +63,10 @@ def join(code: str) -> Any:
     """It is the same as another."""
     form = Join(others=queries.others_open(queries.matter(code)))
     return step(
-        code, "join", form, lambda matter, at: actions.join(me(), matter, queries.matter(form.other.data), at)
+        code,
+        "join",
+        form,
+        lambda matter, at: actions.join(get_actor(), matter, queries.matter(form.other.data), at),
     )
 
 
@@ -70,15 +77,15 @@ def step(
 
     def as_shown(at: datetime) -> None:
         matter = queries.matter(code)
-        require_unchanged(queries.last_said(queries.course(matter)))
+        require_unchanged(queries.last_said(queries.load_history(matter)))
         do(matter, at)
 
     return handle_form(
         form,
         as_shown,
-        lambda refused: _page(code, **{name: form}, extra=lines(refused)),
+        lambda refused: _page(code, **{name: form}, extra=format_refusal_lines(refused)),
         url_for("neighbourhood.matter", code=code),
-        within=publish if public else pressed,
+        within=publish if public else begin_form_write,
     )
 
 
@@ -90,7 +97,7 @@ def _page(code: str, **sent: Any) -> Any:
 @allow("matter.show")
 def show(code: str) -> Any:
     """What came without an account may be read by everybody."""
-    return step(code, "show", None, lambda matter, at: actions.show(me(), matter, at), public=False)
+    return step(code, "show", None, lambda matter, at: actions.show(get_actor(), matter, at), public=False)
 
 
 @bp.post("/matters/<code>/contact")
@@ -99,8 +106,8 @@ def reveal(code: str) -> Any:
     """How to reach the reporter: the look is journalled."""
     return handle_form(
         None,
-        lambda at: actions.reveal(me(), queries.matter(code), at),
-        lambda refused: _page(code, contact=None, extra=lines(refused)),
+        lambda at: actions.reveal(get_actor(), queries.matter(code), at),
+        lambda refused: _page(code, contact=None, extra=format_refusal_lines(refused)),
         lambda contact: make_response(_page(code, contact=contact)),
-        within=act,
+        within=begin_write,
     )

@@ -7,7 +7,7 @@ from sqlalchemy import text as sql
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.neighbourhood.service_requests.rules import (
     ACTS,
@@ -129,10 +129,10 @@ class MatterTurn(Base):
     """Since when everybody reads it; None while words from somebody without an account were not looked at."""
 
 
-only_steps("matter", MACHINE)
+enforce_transitions("matter", MACHINE)
 for table in ("matter", "matter_turn"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "matter_fixed",
     "matter",
     when="UPDATE",
@@ -142,7 +142,7 @@ guard(
         "OR NEW.reopened < OLD.reopened OR (OLD.returned AND NOT NEW.returned)"
     ),
 )
-guard(
+add_check_trigger(
     "matter_turn_fixed",
     "matter_turn",
     when="UPDATE",
@@ -159,7 +159,7 @@ _REPORTER = (
     "AND m.reporter_id = NEW.by_id)"
 )
 # Whether it is solved says who reported it, never who answered it, not even for them at the counter.
-guard(
+add_check_trigger(
     "matter_turn_reporter",
     "matter_turn",
     when="INSERT",
@@ -172,7 +172,7 @@ guard(
 _LAST = "(SELECT COALESCE(MAX(t.id), 0) FROM matter_turn t WHERE t.matter_id = NEW.id AND t.act = '{act}')"
 _ANSWER, _YES, _NO = (_LAST.format(act=act) for act in ("answer", "confirm", "deny"))
 # Answered by an answer that came after the last "no"; solved by a "yes" that came after the last answer.
-guard(
+add_check_trigger(
     "matter_answered",
     "matter",
     when="UPDATE",
@@ -182,7 +182,7 @@ guard(
         f"OR (NEW.state IN ('solved', 'closed') AND OLD.state <> NEW.state AND ({_ANSWER} = 0 OR {_YES} < {_ANSWER}))"
     ),
 )
-guard(
+add_check_trigger(
     "matter_same",
     "matter",
     when="UPDATE",
@@ -196,7 +196,7 @@ guard(
 )
 # X11: no retention goes back while a defect of that very project is open; another firm is paid from it for mending.
 _HOLDING = ", ".join(f"'{state}'" for state in HOLDING)
-guard(
+add_check_trigger(
     "posting_defect",
     "posting",
     when="INSERT",

@@ -8,7 +8,7 @@ from datetime import datetime
 from micro_projects.community.letters import actions as inbox
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 TO_ANSWER = N_("居民反映了“%(title)s”的问题，由您办理，请在%(due)s前答复。")
 TO_KNOW = N_("居民反映了“%(title)s”的问题，已经分拨办理，%(due)s前答复；请您一起留意。")
@@ -38,12 +38,14 @@ MANY = N_("%(number)d件居民反映没有按时答复，现在由您办理，�
 
 def many(person: int, number: int, now: datetime) -> None:
     """One message about all that came to somebody at once."""
-    inbox.send([person], say(MANY, number=number), "/desk", now, at_once=True)
+    inbox.send_notification([person], build_message(MANY, number=number), "/desk", now, at_once=True)
 
 
-def to(people: Iterable[int | None], msgid: str, matter: Matter, now: datetime) -> None:
+def notify_about_request(people: Iterable[int | None], msgid: str, matter: Matter, now: datetime) -> None:
     """One message about a matter; its limit is told where the words have a place for it."""
     facts: dict[str, object] = {"due": matter.due_at} if "%(due)" in msgid else {}
     if matter.topic == "honesty" and msgid not in (TO_ANSWER, TO_KNOW, TO_HELP):
         facts["private"] = True
-    inbox.send(people, say(msgid, title=matter.about_title, **facts), f"/matters/{matter.code}", now)
+    inbox.send_notification(
+        people, build_message(msgid, title=matter.about_title, **facts), f"/matters/{matter.code}", now
+    )

@@ -10,8 +10,8 @@ from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_paying
-from micro_projects.db.expressions import fixed
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.expressions import inline_literal
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
@@ -148,7 +148,7 @@ def knows_reporter(worker_id: int, matter: Matter) -> bool:
 
 @built_once
 def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]:
-    own = another(Matter, "own")
+    own = get_alias(Matter, "own")
     authored = select(Project.id).where(Project.id == own.about_id, Project.author_id == person_id).exists()
     theirs = select(func.coalesce(own.joined_id, own.id)).where(
         own.reporter_id == person_id,
@@ -188,7 +188,7 @@ def around(trouble: Matter, year: int) -> tuple[int, bool]:
         Cycle.id == paying.scalar_subquery(),
         Cycle.state == "open",
         LedgerAccount.kind == "urgent_reserve",
-        LedgerAccount.balance > fixed(0),
+        LedgerAccount.balance > inline_literal(0),
     ).exists()
     row = db.session.execute(
         select(func.count(Matter.id), is_open).where(Matter.joined_id == trouble.id)

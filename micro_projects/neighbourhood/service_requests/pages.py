@@ -15,7 +15,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.queries import Standing
+from micro_projects.deliberation.conduct.queries import ModerationStatus
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
@@ -27,9 +27,9 @@ from micro_projects.neighbourhood.service_requests.models import Matter, MatterT
 from micro_projects.neighbourhood.troubles import handling, life, positions, signals
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
 from micro_projects.web.access import may
-from micro_projects.web.context import me_or_none
-from micro_projects.web.formatting import ZONE, last_minute, named
-from micro_projects.web.optimistic_lock import shows
+from micro_projects.web.context import get_actor_or_none
+from micro_projects.web.formatting import ZONE, get_place_name, last_minute
+from micro_projects.web.optimistic_lock import record_version
 
 SAYS = ("report", "confirm", "deny")
 """Turns of the reporter."""
@@ -43,7 +43,7 @@ class Turn(NamedTuple):
     words: str
     """Empty when they are not for whoever looks."""
     photo: File | None
-    standing: Standing | None
+    standing: ModerationStatus | None
 
 
 class Looks(NamedTuple):
@@ -64,7 +64,7 @@ class Looks(NamedTuple):
 
 def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
     """Who speaks as a reporter of a matter in this browser, and who helps them."""
-    me, followed = me_or_none(), visiting.followed()
+    me, followed = get_actor_or_none(), visiting.followed()
     if me is None and followed is None:
         return None, None
     if me is not None and (resident := request.values.get("resident")):
@@ -85,7 +85,7 @@ def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None,
 
 def looks(matter: Matter, unseen: bool) -> Looks:
     """What whoever looks is to a matter: nothing to somebody unknown, without a statement."""
-    me = me_or_none()
+    me = get_actor_or_none()
     return Looks(
         *speaker(matter),
         handles=matter.state == "dispatched" and handles(me, matter),
@@ -95,14 +95,14 @@ def looks(matter: Matter, unseen: bool) -> Looks:
 
 def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     """The whole page; `sent` holds a form that was refused, by name, and `extra` lines."""
-    rows = queries.course(matter)
+    rows = queries.load_history(matter)
     unseen = any(turn.shown_at is None for turn in rows)
     look = looks(matter, unseen)
     course = _course(matter, rows, look)
     others = queries.others_open(matter, queries.MOST_ALIKE) if look.handles else ()
     year = now.astimezone(ZONE).year
     neighbours, in_cycle = page_queries.around(matter, year) if matter.about_id is None else (0, False)
-    offers = handling.offers(matter, me_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
+    offers = handling.offers(matter, get_actor_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
     if look.handles:
         offers |= {"answer": forms.Answer(formdata=None), "join": forms.Join(formdata=None, others=others)}
         if not matter.returned and rules.ABOVE[matter.office] != matter.office:
@@ -110,12 +110,12 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         if matter.firm_id is not None and matter.office != "contractor" and not firm_reported(matter):
             offers["pass_on"] = forms.Reason(formdata=None, prefix="on-")
     asked = look.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
-    me = me_or_none()
+    me = get_actor_or_none()
     answered = me is not None and me.person_id in queries.answerers(rows)
     own_answer = asked and answered
     if asked and not own_answer:
         offers["reply"] = reply_form(matter, formdata=None)
-    shows(queries.last_said(rows))
+    record_version(queries.last_said(rows))
     told = next((name for name in sent if name in offers), "")
     gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
     return {
@@ -152,7 +152,7 @@ def _about(matter: Matter) -> Described:
     """The project, or the community."""
     if matter.about_id is None:
         place = places.by_id(matter.place_id)
-        return Described(named(place), url_for("neighbourhood.of_place", place=place.code))
+        return Described(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
     known: dict[int, Described] = calls("describe", matter.about_kind, [matter.about_id])
     return known[matter.about_id]
 
@@ -163,7 +163,7 @@ def reply_form(matter: Matter, **kwargs: Any) -> forms.Reply:
 
 
 def _by_code(look: Looks) -> bool:
-    me = me_or_none()
+    me = get_actor_or_none()
     return look.reporter is not None and (me is None or me.person_id != look.reporter.person_id)
 
 
@@ -198,7 +198,7 @@ WORDS = {
 
 def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
     said = [turn.id for turn in rows if turn.act in SAYS and turn.text]
-    standing = conduct.standing_of({"matter": said}) if said else {}
+    standing = conduct.load_moderation_status({"matter": said}) if said else {}
     pictures = files.by_ids(turn.file_id for turn in rows)
     officials = people.names(
         [t.by_id for t in rows if t.by_id and t.act not in SAYS and t.office != "contractor"]
@@ -213,7 +213,7 @@ def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
                 turn,
                 _who(turn, officials),
                 turn.text if readable else "",
-                _photo(pictures.get(turn.file_id or 0), me_or_none()) if readable else None,
+                _photo(pictures.get(turn.file_id or 0), get_actor_or_none()) if readable else None,
                 how,
             )
         )

@@ -15,14 +15,14 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.rules import Said
+from micro_projects.deliberation.conduct.rules import ContributionText
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.neighbourhood.service_requests.defect_queries import (
     defects_passed_on as defects_passed_on,
 )
@@ -40,7 +40,7 @@ MOST_ALIKE = 500
 
 def matter(code: str) -> Matter:
     """The matter of that code; refused (404) when there is none."""
-    return found(db.session.scalar(*_select_matter(code)), NO_MATTER)
+    return require_found(db.session.scalar(*_select_matter(code)), NO_MATTER)
 
 
 @built_once
@@ -84,7 +84,7 @@ def _select_turns(matter_id: int) -> Select[MatterTurn]:
     return query.order_by(MatterTurn.id)
 
 
-def course(matter: Matter) -> Sequence[MatterTurn]:
+def load_history(matter: Matter) -> Sequence[MatterTurn]:
     """What its page shows, oldest first: of a signal also the reports that raised it."""
     if matter.kind != "signal":
         return turns(matter.id)
@@ -133,7 +133,7 @@ def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, i
 
 def reported_by(person_id: int) -> Select[int]:
     """Ids of the matters that somebody is a reporter of: their own, or what those were joined to."""
-    own = another(Matter, "own")
+    own = get_alias(Matter, "own")
     return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
 
 
@@ -187,7 +187,7 @@ def has_open(about_id: int, kind: str) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
-def said(ids: Sequence[int]) -> dict[int, Said]:
+def said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """What reporters wrote, for `conduct`."""
     query = (
         select(MatterTurn, SubjectRow)
@@ -195,7 +195,7 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
         .where(MatterTurn.id.in_(ids), MatterTurn.act.in_(("report", "confirm", "deny")))
     )
     return {
-        turn.id: Said(turn.by_id or 0, turn.text, f"/matters/{row.code}", row.place_id, row.path)
+        turn.id: ContributionText(turn.by_id or 0, turn.text, f"/matters/{row.code}", row.place_id, row.path)
         for turn, row in db.session.execute(query)
     }
 
@@ -341,7 +341,7 @@ def stands() -> ColumnElement[bool]:
     hidden = select(MatterTurn.matter_id).where(
         MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
     )
-    neighbour = another(Matter, "neighbour")
+    neighbour = get_alias(Matter, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.id.not_in(hidden))
     return Matter.id.not_in(hidden) | joined.correlate(Matter).exists()
 

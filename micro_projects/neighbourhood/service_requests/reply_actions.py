@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.deliberation.conduct import actions as conduct_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.neighbourhood.service_requests import disclosing, queries, rules
-from micro_projects.neighbourhood.service_requests.actions import fit
-from micro_projects.neighbourhood.service_requests.dispatching import assign, note
+from micro_projects.neighbourhood.service_requests.actions import clean_public_text
+from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.web.access import permit
@@ -22,7 +22,7 @@ def confirm(by: Actor, matter: Matter, now: datetime, *, helper: Actor | None = 
     """It is solved. Said a second time, four weeks later, it ends the matter."""
     _require_reporter(by, matter, helper)
     require(matter.state == "answered" or (matter.state == "solved" and matter.asked > 1), WRONG_STATE)
-    note(matter, "confirm", by, now, helper=helper)
+    add_history_entry(matter, "confirm", by, now, helper=helper)
     if matter.state == "answered":
         _move(by, helper, matter, "confirm", now)
     if matter.asked > 1:
@@ -33,10 +33,10 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
     """It is not solved: handled again, the second time one level up; after that it ends as not solved."""
     _require_reporter(by, matter, helper)
     require(MACHINE.can(matter.state, "reopen"), WRONG_STATE)
-    text = fit(text)
+    text = clean_public_text(text)
     shown = helper is not None or queries.has_account(by.id)
-    turn = note(matter, "deny", by, now, text, helper=helper, shown=shown)
-    conduct_actions.note_said("matter", turn.id, by.id, matter.place_id, now)
+    turn = add_history_entry(matter, "deny", by, now, text, helper=helper, shown=shown)
+    conduct_actions.register_contribution("matter", turn.id, by.id, matter.place_id, now)
     if matter.reopened == rules.MOST_REOPENED:
         _end(by, helper, matter, "fail", now)
         return
@@ -54,7 +54,7 @@ def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
 
 
 def _move(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
-    move(matter, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None)
+    apply_transition(matter, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None)
 
 
 def _end(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:

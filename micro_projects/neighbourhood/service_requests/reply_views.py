@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import (
     page_queries,
@@ -19,12 +19,12 @@ from micro_projects.neighbourhood.service_requests import (
 from micro_projects.neighbourhood.service_requests.forms import Follow
 from micro_projects.neighbourhood.service_requests.pages import matter_page, reply_form, speaker
 from micro_projects.web.access import allow
-from micro_projects.web.context import me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.logout_marker import leave_for
 from micro_projects.web.optimistic_lock import require_unchanged
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/matters/follow")
@@ -44,7 +44,7 @@ def follow_post() -> Any:
     try:
         person = visiting.typed(form.code.data, request.remote_addr or "")
     except Refused as refused:
-        form.code.errors = lines(refused)
+        form.code.errors = format_refusal_lines(refused)
         return render_template("neighbourhood/follow.html", form=form), refused.refusal.status
     visiting.follow(person)
     line = page_queries.of_reporter(person, 0, 1)[0]
@@ -55,7 +55,7 @@ def follow_post() -> Any:
 @allow("matter.follow")
 def leave() -> Any:
     """On a borrowed phone: forget the code, and of a visitor everything."""
-    if me_or_none() is None:
+    if get_actor_or_none() is None:
         return leave_for(url_for("neighbourhood.follow"))
     visiting.leave()
     return redirect(url_for("neighbourhood.follow"), 303)
@@ -70,8 +70,8 @@ def reply(code: str) -> Any:
     def do(at: datetime) -> None:
         matter = queries.matter(code)
         by, helper = speaker(matter)
-        by = found(by, rules.NOT_REPORTER)
-        require_unchanged(queries.last_said(queries.course(matter)))
+        by = require_found(by, rules.NOT_REPORTER)
+        require_unchanged(queries.last_said(queries.load_history(matter)))
         if form.yes:
             reply_actions.confirm(by, matter, at, helper=helper)
         else:
@@ -80,9 +80,9 @@ def reply(code: str) -> Any:
     return handle_form(
         form,
         do,
-        lambda refused: _page(code, reply=form, extra=lines(refused)),
+        lambda refused: _page(code, reply=form, extra=format_refusal_lines(refused)),
         url_for("neighbourhood.matter", code=code, resident=request.form.get("resident") or None),
-        within=act,
+        within=begin_write,
     )
 
 

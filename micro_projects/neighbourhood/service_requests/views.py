@@ -26,10 +26,10 @@ from micro_projects.neighbourhood.service_requests.pages import list_page, matte
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/matters/<code>")
@@ -71,7 +71,7 @@ def of_project(code: str) -> Any:
 @allow("matter.mine")
 def mine() -> Any:
     """What I reported."""
-    rows = page_queries.of_reporter(me().id, paging.after_id(), paging.SIZE + 1)
+    rows = page_queries.of_reporter(get_actor().id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
     return render_template("neighbourhood/mine.html", **list_page(page, "", url_for("neighbourhood.mine")))
 
@@ -91,7 +91,7 @@ def report() -> Any:
 @allow("matter.report")
 def report_post() -> Any:
     """Send it; without an account, not too often from one address."""
-    about, signed_in = _about(), me_or_none() is not None
+    about, signed_in = _about(), get_actor_or_none() is not None
     extra, status = (
         ([], 200) if signed_in else attempt(lambda: visiting.count_report(request.remote_addr or ""))
     )
@@ -101,7 +101,7 @@ def report_post() -> Any:
 
 
 def _send(about: str, form: forms.Report) -> Any:
-    by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
+    by, stranger = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
 
     def report(at: datetime) -> tuple[Matter, bool]:
         known = still_helped(form.resident.data) if "resident" in form else None
@@ -126,9 +126,9 @@ def _send(about: str, form: forms.Report) -> Any:
     return handle_form(
         form,
         report,
-        lambda refused: _report_page(projects.project(about), form, lines(refused)),
+        lambda refused: _report_page(projects.project(about), form, format_refusal_lines(refused)),
         sent,
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -139,7 +139,7 @@ def _about() -> Project:
 
 
 def _form(about: Project, **kwargs: Any) -> forms.Report:
-    who = me_or_none()
+    who = get_actor_or_none()
     worker = may(who, "matter.help", about.place_id, about.path)
     return forms.Report(signed_in=who is not None, worker=worker, **kwargs)
 

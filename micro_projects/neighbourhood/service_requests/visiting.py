@@ -8,14 +8,14 @@ from datetime import datetime
 from flask import session
 
 from micro_projects.community.people import actions, queries
-from micro_projects.community.people.rules import WINDOW, wait
+from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refusal, Refused, require
 from micro_projects.neighbourhood.service_requests import rules
 from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE
 from micro_projects.web.context import now
-from micro_projects.web.transactions import counting
+from micro_projects.web.transactions import begin_attempt
 
 _FOLLOWED = "followed"
 
@@ -32,8 +32,8 @@ def count_photo(address: str) -> None:
 
 def typed(code: str, address: str) -> int:
     """The person whose code it is; a right one is let through however many wrong ones came before."""
-    plain = base32.plain(code)
-    require(base32.is_whole(plain, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
+    plain = base32.normalize_code(code)
+    require(base32.is_valid_code(plain, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
     person = queries.person_with(FOLLOW_CODE, plain)
     if person is None:
         _count({f"follow|{address}": rules.CODE_TRIES, "follow": rules.ALL_CODE_TRIES}, rules.CODE_WAIT)
@@ -43,10 +43,12 @@ def typed(code: str, address: str) -> int:
 
 def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
     keys = {queries.vault().index("matter", key): most for key, most in limits.items()}
-    with counting() as at:
-        minutes = max(wait(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items())
+    with begin_attempt() as at:
+        minutes = max(
+            compute_wait_minutes(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items()
+        )
         require(minutes == 0, refusal, minutes=minutes)
-        actions.note_tries(keys, at)
+        actions.record_attempts(keys, at)
 
 
 def follow(person_id: int) -> None:

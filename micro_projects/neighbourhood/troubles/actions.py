@@ -6,7 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.files.actions import Prepared
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
@@ -14,15 +14,15 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.models import ListLine
 from micro_projects.neighbourhood.lists.rules import NO_LINE, meant
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.actions import (
     Stranger,
+    clean_public_text,
     dispatch,
-    fit,
     register,
     speaking,
     take_down,
@@ -52,7 +52,7 @@ def report(
 ) -> Matter:
     """Somebody reports a trouble. `duty`: the code of its line, `rules.DANGER`, or nothing: the words tell."""
     permit(by, "matter.report", place.id, place.path)
-    text = fit(text)
+    text = clean_public_text(text)
     at, grid = _located(place, spot)
     who = speaking(by, place.id, place.path, cycles.pack_of(place.id), now, stranger, resident)
     line = _line(place, text, duty)
@@ -85,7 +85,7 @@ def _line(place: Place, text: str, duty: str) -> ListLine | None:
     known = lists.duties(place.path)
     if not duty:
         return meant(text, known)
-    return found(next((line for line in known if line.code == duty), None), NO_LINE)
+    return require_found(next((line for line in known if line.code == duty), None), NO_LINE)
 
 
 def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
@@ -124,7 +124,7 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
     )
     take_down(made, who._replace(shown=True), rules.ME_TOO, None, now)
     made.joined_id = other.id
-    move(made, MACHINE, "join", by=who.reporter, at=now, other=other.code)
+    apply_transition(made, MACHINE, "join", by=who.reporter, at=now, other=other.code)
     made.due_at = None
     db.session.flush()
     signals.watch(other, now)

@@ -23,8 +23,8 @@ from micro_projects.neighbourhood.service_requests.rules import LONGEST
 from micro_projects.neighbourhood.troubles.rules import DANGER, Spot
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.web.converters import within_reach
-from micro_projects.web.formatting import named
-from micro_projects.web.forms import Form, MoneyField, at_most, chosen, required
+from micro_projects.web.formatting import get_place_name
+from micro_projects.web.forms import Form, MoneyField, at_most, require_choice, required
 
 
 class Trouble(Report):
@@ -54,7 +54,7 @@ class Trouble(Report):
         super().__init__(*args, **kwargs)
         self.grid.choices = [
             SelectChoice("", _("说不清，或者不止一处")),
-            *(SelectChoice(grid.code, named(grid)) for grid in grids),
+            *(SelectChoice(grid.code, get_place_name(grid)) for grid in grids),
         ]
         self.duty.choices = [
             SelectChoice("", _("自动分类")),
@@ -84,7 +84,7 @@ class Trouble(Report):
 class Sort(Form):
     """Which line of the duty list it is."""
 
-    duty = SelectField(_l("对应的清单事项"), [chosen()], choices=[])
+    duty = SelectField(_l("对应的清单事项"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, duties: Iterable[ListLine], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -94,7 +94,7 @@ class Sort(Form):
 class Help(Form):
     """Which level is to help."""
 
-    office = SelectField(_l("协办层级"), [chosen()], choices=[])
+    office = SelectField(_l("协办层级"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, levels: Iterable[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -111,7 +111,7 @@ class Urgent(Form):
     )
     wish = TextAreaField(_l("马上要做什么"), [required(), at_most(LONGEST)])
     kind = SelectField(
-        _l("哪一类"), [chosen()], choices=[SelectChoice(key, _l(word)) for key, word in KINDS.items()]
+        _l("哪一类"), [require_choice()], choices=[SelectChoice(key, _l(word)) for key, word in KINDS.items()]
     )
     estimate = MoneyField(_l("费用上限"), [required()], description=_l("从应急预备金里出。"))
 

@@ -7,18 +7,18 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS, NO_LINE
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests import rules as matter_rules
-from micro_projects.neighbourhood.service_requests.actions import fit
+from micro_projects.neighbourhood.service_requests.actions import clean_public_text
 from micro_projects.neighbourhood.service_requests.dispatching import (
+    add_history_entry,
     answers_as,
     assign,
     handles,
     invite,
-    note,
 )
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
@@ -31,13 +31,15 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
     permit(by, "matter.sort", matter.place_id, matter.path)
     _require_held(by, matter)
     require(matter.about_id is None and matter.line_id is None, rules.SORTED)
-    line = found(next((one for one in lists.duties(matter.home) if one.code == duty), None), NO_LINE)
-    note(matter, "sort", by, now, line.name)
+    line = require_found(next((one for one in lists.duties(matter.home) if one.code == duty), None), NO_LINE)
+    add_history_entry(matter, "sort", by, now, line.name)
     matter.line_id = line.id
     matter.about_title = rules.title(line.name, places.at(matter.path).name)
     was = matter.office
     assign(matter, line.level, now, anew=False)
-    journal.write(by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=line.code)
+    journal.write_audit_entry(
+        by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=line.code
+    )
     if line.helper and line.helper != matter.office:
         invite(matter, line.helper, by, now)
     signals.watch(matter, now)
@@ -51,7 +53,7 @@ def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:
     require(office in LEVELS and office != matter.office and office not in invited, rules.INVITED)
     require(office != "grid" or matter.grid_id is not None, rules.INVITED)
     require(invite(matter, office, by, now), rules.NOBODY_THERE)
-    journal.write(by, "matter.ask_help", matter.ref, now, office=office)
+    journal.write_audit_entry(by, "matter.ask_help", matter.ref, now, office=office)
 
 
 def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
@@ -62,8 +64,8 @@ def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
         (one for one in rules.open_parts(queries.turns(matter.id)) if answers_as(by, one, matter)), ""
     )
     require(office and by.id not in queries.reporters(matter), rules.NOT_INVITED)
-    note(matter, "part", by, now, fit(text), office=office)
-    journal.write(by, "matter.do_part", matter.ref, now, office=office)
+    add_history_entry(matter, "part", by, now, clean_public_text(text), office=office)
+    journal.write_audit_entry(by, "matter.do_part", matter.ref, now, office=office)
 
 
 def _require_held(by: Actor, matter: Matter) -> None:

@@ -12,7 +12,7 @@ from micro_projects.neighbourhood.service_requests.handling_views import step
 from micro_projects.neighbourhood.troubles import joint_actions as actions
 from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 
 
 @bp.post("/matters/<code>/sort")
@@ -21,7 +21,11 @@ def sort(code: str) -> Any:
     """Say which duty it is."""
     form = Sort(prefix="sort-", duties=lists.duties(queries.matter(code).home))
     return step(
-        code, "sort", form, lambda matter, at: actions.sort(me(), matter, form.duty.data, at), public=False
+        code,
+        "sort",
+        form,
+        lambda matter, at: actions.sort(get_actor(), matter, form.duty.data, at),
+        public=False,
     )
 
 
@@ -34,7 +38,7 @@ def ask_help(code: str) -> Any:
         code,
         "help",
         form,
-        lambda matter, at: actions.ask_help(me(), matter, form.office.data, at),
+        lambda matter, at: actions.ask_help(get_actor(), matter, form.office.data, at),
         public=False,
     )
 
@@ -45,5 +49,9 @@ def do_part(code: str) -> Any:
     """What we did of it."""
     form = Part(prefix="part-")
     return step(
-        code, "part", form, lambda matter, at: actions.do_part(me(), matter, form.text.data, at), public=False
+        code,
+        "part",
+        form,
+        lambda matter, at: actions.do_part(get_actor(), matter, form.text.data, at),
+        public=False,
     )

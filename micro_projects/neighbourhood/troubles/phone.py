@@ -17,7 +17,7 @@ from micro_projects.neighbourhood.troubles.handling import helps
 from micro_projects.supervision.oversight.phone.answering import for_phone
 from micro_projects.supervision.oversight.phone.tasks import Task
 from micro_projects.supervision.oversight.phone.views import phone
-from micro_projects.web.optimistic_lock import shows
+from micro_projects.web.optimistic_lock import record_version
 
 MOST = 50
 
@@ -45,10 +45,10 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 def page(matter: Matter, who: Actor) -> str:
     """The form that the phone keeps; what was reported only for whoever answers it, and nothing that is hidden."""
     theirs = matter.state == "dispatched" and handles(who, matter)
-    course = queries.course(matter)
+    course = queries.load_history(matter)
     turns = [one for one in course if theirs and one.act in ("report", "deny") and one.text]
     hidden = conduct.hidden("matter", [one.id for one in turns]) if turns else {}
-    shows(queries.last_said(course))
+    record_version(queries.last_said(course))
     return render_template(
         "neighbourhood/troubles/phone.html",
         matter=matter,

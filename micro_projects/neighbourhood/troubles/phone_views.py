@@ -11,7 +11,7 @@ from micro_projects.neighbourhood.service_requests.forms import Answer
 from micro_projects.neighbourhood.troubles import phone
 from micro_projects.supervision.oversight.phone.answering import Ids, received
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.optimistic_lock import require_unchanged
 
 
@@ -19,7 +19,7 @@ from micro_projects.web.optimistic_lock import require_unchanged
 @allow("matter.answer")
 def phone_answer(code: str) -> Any:
     """What was reported, and the answer's form."""
-    return phone.page(queries.matter(code), me())
+    return phone.page(queries.matter(code), get_actor())
 
 
 @bp.post("/supervise/matters/<code>")
@@ -29,9 +29,9 @@ def send_answer(code: str) -> Any:
     matter, form = queries.matter(code), Answer()
 
     def write(at: datetime) -> Ids:
-        require_unchanged(queries.last_said(queries.course(matter)))
+        require_unchanged(queries.last_said(queries.load_history(matter)))
         photo, alt = form.photo.prepared, form.alt.data or ""
-        handling_actions.answer(me(), matter, form.text.data, at, photo=photo, alt=alt)
+        handling_actions.answer(get_actor(), matter, form.text.data, at, photo=photo, alt=alt)
         return None, None, queries.turns(matter.id)[-1].id
 
     return received(matter, form, write)

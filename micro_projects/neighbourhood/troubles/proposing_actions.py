@@ -7,20 +7,20 @@ from datetime import datetime
 from sqlalchemy import select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.exchange.queries import time_to_propose
 from micro_projects.neighbourhood.limits import whole_days
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, page_queries, queries
 from micro_projects.neighbourhood.service_requests import rules as matter_rules
-from micro_projects.neighbourhood.service_requests.actions import fit
-from micro_projects.neighbourhood.service_requests.dispatching import assign, handles, note
+from micro_projects.neighbourhood.service_requests.actions import clean_public_text
+from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign, handles
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import ABOVE, ASK_AGAIN, MACHINE
 from micro_projects.neighbourhood.troubles import rules
@@ -41,12 +41,12 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     require(handles(by, matter), matter_rules.NOT_YOURS)
     require(matter.kind != "defect", rules.FIRM_PAYS)
     MACHINE.target(matter.state, "price")
-    note(matter, "price", by, now, fit(text))
-    move(matter, MACHINE, "price", by=by, at=now, office=matter.office)
+    add_history_entry(matter, "price", by, now, clean_public_text(text))
+    apply_transition(matter, MACHINE, "price", by=by, at=now, office=matter.office)
     matter.due_at = until = whole_days(now, ASK_AGAIN)
     db.session.flush()
     throughout = bool(db.session.scalar(select(time_to_propose(matter.place_id, until))))
-    notifications.to(
+    notifications.notify_about_request(
         queries.reporters(matter),
         notifications.COSTLY if throughout else notifications.COSTLY_WHILE,
         matter,
@@ -62,12 +62,14 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     """
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
-    cycle = found(cycles.asking(matter.place_id, now), rules.NO_CYCLE)
+    cycle = require_found(cycles.asking(matter.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_time_left(cycle, now)
     entry = None
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
         require(page_queries.knows_reporter(by.id, matter), rules.NOT_AT_COUNTER)
-        entry = found(proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED)
+        entry = require_found(
+            proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED
+        )
     made = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
     made.copied_from_id = matter.id
     _wait_for(made, matter, by, now)
@@ -75,14 +77,14 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
 
 
 def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
-    note(matter, "propose", by, now)
+    add_history_entry(matter, "propose", by, now)
     matter.proposal_id = made.id
-    move(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)
+    apply_transition(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)
     matter.due_at = None
     db.session.flush()
     by_council = _by_council(made)
     told = notifications.PROPOSED_TO_COUNCIL if by_council else notifications.PROPOSED
-    notifications.to(queries.reporters(matter) - {made.author_id}, told, matter, now)
+    notifications.notify_about_request(queries.reporters(matter) - {made.author_id}, told, matter, now)
     disclosing.proposed(matter, now, by_council=by_council)
 
 
@@ -94,7 +96,9 @@ def _by_council(proposal: Proposal) -> bool:
 
 def words(matter: Matter) -> Text:
     """What a proposal begins with: what was reported, and why it was not simply done."""
-    turns = [turn for turn in queries.course(matter) if turn.act in ("report", "deny", "price") and turn.text]
+    turns = [
+        turn for turn in queries.load_history(matter) if turn.act in ("report", "deny", "price") and turn.text
+    ]
     hidden = conduct.hidden("matter", [turn.id for turn in turns if turn.act != "price"])
     told = [turn.text for turn in turns if turn.id not in hidden and turn.shown_at is not None]
     *first, last = [*dict.fromkeys(told), f"（居民反映 {matter.code}）"]  # zh only
@@ -142,15 +146,15 @@ def _take_along(carried: Proposal, now: datetime) -> None:
     for matter in db.session.scalars(query).all():
         matter.proposal_id = carried.id
         if matter.state == "dispatched":
-            move(matter, MACHINE, "price", by=CLOCK_ACTOR, at=now, office=matter.office)
+            apply_transition(matter, MACHINE, "price", by=CLOCK_ACTOR, at=now, office=matter.office)
         if matter.state == "costly":
             _wait_for(carried, matter, CLOCK_ACTOR, now)
 
 
 def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
     """It is a project now: chosen by the residents or their council, or ordered as urgent."""
-    note(matter, "build", CLOCK_ACTOR, now, proposal.code)
-    move(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
+    add_history_entry(matter, "build", CLOCK_ACTOR, now, proposal.code)
+    apply_transition(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
     urgent, by_council = proposal.state != "approved", _by_council(proposal)
     by_office = by_council and bool(decided_by_office([proposal.id]))
     chosen = (
@@ -160,14 +164,16 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
         if by_council
         else notifications.BUILT
     )
-    notifications.to(queries.reporters(matter), notifications.ORDERED if urgent else chosen, matter, now)
+    notifications.notify_about_request(
+        queries.reporters(matter), notifications.ORDERED if urgent else chosen, matter, now
+    )
     disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council, by_office=by_office)
 
 
 def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:
-    note(matter, act, CLOCK_ACTOR, now)
+    add_history_entry(matter, act, CLOCK_ACTOR, now)
     assign(matter, office, now)  # with its limit, which no open matter is without
-    move(matter, MACHINE, act, by=CLOCK_ACTOR, at=now)
-    journal.write(CLOCK_ACTOR, "matter.settle_proposal", matter.ref, now, office=matter.office)
-    notifications.to(queries.reporters(matter), notifications.RESUMED, matter, now)
+    apply_transition(matter, MACHINE, act, by=CLOCK_ACTOR, at=now)
+    journal.write_audit_entry(CLOCK_ACTOR, "matter.settle_proposal", matter.ref, now, office=matter.office)
+    notifications.notify_about_request(queries.reporters(matter), notifications.RESUMED, matter, now)
     disclosing.resumed(matter, now)

@@ -17,8 +17,8 @@ from micro_projects.neighbourhood.troubles import proposing_actions as actions
 from micro_projects.neighbourhood.troubles import urgent_actions
 from micro_projects.neighbourhood.troubles.forms import Urgent
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
 
@@ -28,7 +28,9 @@ from micro_projects.web.preview import publish
 def price(code: str) -> Any:
     """Too dear for us."""
     form = Reason(prefix="price-")
-    return step(code, "price", form, lambda matter, at: actions.price(me(), matter, form.text.data, at))
+    return step(
+        code, "price", form, lambda matter, at: actions.price(get_actor(), matter, form.text.data, at)
+    )
 
 
 @bp.post("/matters/<code>/urgent")
@@ -40,7 +42,7 @@ def urgent(code: str) -> Any:
     def do(matter: Matter, at: datetime) -> None:
         assert form.estimate.data is not None, "it is required"
         said = (form.why.data, form.wish.data, form.kind.data)
-        urgent_actions.order(me(), matter, *said, form.estimate.data, at)
+        urgent_actions.order(get_actor(), matter, *said, form.estimate.data, at)
 
     return step(code, "urgent", form, do)
 
@@ -51,9 +53,10 @@ def propose(code: str) -> Any:
     """One press: the draft, to go on with."""
     return handle_form(
         None,
-        lambda at: actions.propose(me(), queries.matter(code), at),
+        lambda at: actions.propose(get_actor(), queries.matter(code), at),
         lambda refused: render_template(
-            "neighbourhood/matter.html", **matter_page(queries.matter(code), now(), extra=lines(refused))
+            "neighbourhood/matter.html",
+            **matter_page(queries.matter(code), now(), extra=format_refusal_lines(refused)),
         ),
         lambda made: url_for("proposals.edit", code=made.code),
         within=publish,

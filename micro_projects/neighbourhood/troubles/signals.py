@@ -8,16 +8,16 @@ from datetime import datetime
 from sqlalchemy import Select, func, select, update
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import queries as places
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries
 from micro_projects.neighbourhood.service_requests.actions import dispatch, register
-from micro_projects.neighbourhood.service_requests.dispatching import invite, note
+from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, invite
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import ABOVE, MACHINE, first_free
 from micro_projects.neighbourhood.troubles import rules
@@ -44,8 +44,8 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
         reporter_id=near[0].reporter_id,
         line_id=line.id,
     )
-    note(signal, "report", CLOCK_ACTOR, now)
-    journal.write(CLOCK_ACTOR, "matter.report", signal.ref, now, kind=signal.kind)
+    add_history_entry(signal, "report", CLOCK_ACTOR, now)
+    journal.write_audit_entry(CLOCK_ACTOR, "matter.report", signal.ref, now, kind=signal.kind)
     reporters = {person for those in queries.reporters_of(near).values() for person in those}
     dispatch(signal, first_free(line.level, queries.holders(place.path, None, now).by_office, reporters), now)
     for one in near:
@@ -56,7 +56,7 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
 
 def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
     """Open matters of the same duty in the same community, reported or joined lately."""
-    since, neighbour = now - rules.SIGNAL_WITHIN, another(Matter, "neighbour")
+    since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(Matter, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.reported_at > since)
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
     query = query.where(
@@ -80,13 +80,13 @@ def _people(near: Sequence[Matter], now: datetime) -> int:
 
 def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
     told = queries.reporters(matter)
-    note(matter, "join", CLOCK_ACTOR, now, signal.code)
+    add_history_entry(matter, "join", CLOCK_ACTOR, now, signal.code)
     matter.joined_id = matter.signal_id = signal.id
-    move(matter, MACHINE, "join", by=CLOCK_ACTOR, at=now, other=signal.code)
+    apply_transition(matter, MACHINE, "join", by=CLOCK_ACTOR, at=now, other=signal.code)
     matter.due_at = None
     db.session.flush()
     _move_along(matter)
-    notifications.to(told, notifications.JOINED, matter, now)
+    notifications.notify_about_request(told, notifications.JOINED, matter, now)
     disclosing.closed(matter, now, signal.code)
 
 
@@ -97,7 +97,7 @@ def _move_along(matter: Matter) -> None:
 
 def select_left_behind() -> Select[int, datetime]:
     """Matters that went into a signal without the neighbours who had joined them, and when."""
-    neighbour = another(Matter, "neighbour")
+    neighbour = get_alias(Matter, "neighbour")
     behind = select(neighbour.id).where(neighbour.joined_id == Matter.id).exists()
     return select(Matter.id, Matter.state_since).where(Matter.signal_id > 0, behind)
 
@@ -106,7 +106,7 @@ def gather(by: Actor, matter: Matter, now: datetime) -> None:
     """Those neighbours are the signal's reporters too. The clock."""
     permit(by, "matter.gather", matter.place_id, matter.path)
     _move_along(matter)
-    journal.write(by, "matter.gather", matter.ref, now)
+    journal.write_audit_entry(by, "matter.gather", matter.ref, now)
 
 
 def in_charge(signal: Matter, now: datetime) -> list[str]:

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.project import actions as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.actions import fit
-from micro_projects.neighbourhood.service_requests.dispatching import note
+from micro_projects.neighbourhood.service_requests.actions import clean_public_text
+from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules
@@ -33,15 +33,17 @@ def order(
     """The sub-district orders it; a worker of the community carries it, so that nobody gives themselves work."""
     permit(by, "proposal.urge", matter.place_id, matter.path)
     require(matter.about_id is None, rules.NOT_URGENT)
-    note(matter, "price", by, now, fit(why), office="officer")
-    cycle = found(cycles.paying(matter.place_id, now.astimezone(ZONE).year), rules.NO_CYCLE)
+    add_history_entry(matter, "price", by, now, clean_public_text(why), office="officer")
+    cycle = require_found(cycles.paying(matter.place_id, now.astimezone(ZONE).year), rules.NO_CYCLE)
     workers = people.holders(matter.home, now, ("worker",))
-    carries = found(next((one.person_id for one in workers if one.person_id != by.id), None), rules.NO_WORKER)
+    carries = require_found(
+        next((one.person_id for one in workers if one.person_id != by.id), None), rules.NO_WORKER
+    )
     told = words(matter)
     said = Text(
         title=told.title,
         problem=told.problem,
-        wish=fit(wish),
+        wish=clean_public_text(wish),
         location=told.location,
         beneficiaries=rules.BENEFIT % (len(queries.reporters(matter))),
         kind=kind,
@@ -70,9 +72,9 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
 def _hand_over(by: Actor, matter: Matter, made: Proposal, now: datetime) -> None:
     """The matter waits for what becomes of the project, as for any proposal."""
     if matter.state == "dispatched":
-        move(matter, MACHINE, "price", by=by, at=now, office=matter.office)
-    note(matter, "propose", by, now, made.code, office="officer")
+        apply_transition(matter, MACHINE, "price", by=by, at=now, office=matter.office)
+    add_history_entry(matter, "propose", by, now, made.code, office="officer")
     matter.proposal_id = made.id
-    move(matter, MACHINE, "propose", by=CLOCK_ACTOR, at=now, proposal=made.id)
+    apply_transition(matter, MACHINE, "propose", by=CLOCK_ACTOR, at=now, proposal=made.id)
     matter.due_at = None
     db.session.flush()

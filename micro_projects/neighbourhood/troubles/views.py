@@ -27,10 +27,10 @@ from micro_projects.neighbourhood.troubles.rules import NO_SPOT
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/c/<place>/matters/new")
@@ -45,7 +45,7 @@ def trouble(place: str) -> Any:
 @allow("matter.report")
 def trouble_post(place: str) -> Any:
     """Send it; without an account, not too often from one address."""
-    here, signed_in = places.community(place), me_or_none() is not None
+    here, signed_in = places.community(place), get_actor_or_none() is not None
     if "map" in request.args:  # a photo that was sent is kept for one address only
         return _marked(here)
     form = _form(here)
@@ -65,7 +65,7 @@ def where(place: str) -> Any:
 def _marked(here: Place) -> Any:
     form = _form(here)
     form.press(map_queries.in_force(here.id))
-    unknown = me_or_none() is None and request.files.get(form.photo.name)
+    unknown = get_actor_or_none() is None and request.files.get(form.photo.name)
     extra, status = _counted(visiting.count_photo) if unknown else ([], 200)
     if extra:
         return _page(here, form, extra), status
@@ -74,7 +74,7 @@ def _marked(here: Place) -> Any:
 
 
 def _send(here: Place, form: Trouble) -> Any:
-    by, stranger = me_or_none(), form.stranger(me_or_none() is not None)
+    by, stranger = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
     helping = form.resident.data if "resident" in form else None
 
     def report(at: datetime, known: Hit | None) -> Matter:
@@ -98,10 +98,10 @@ def _send(here: Place, form: Trouble) -> Any:
     return handle_form(
         form,
         report,
-        lambda refused: _page(here, form, lines(refused)),
+        lambda refused: _page(here, form, format_refusal_lines(refused)),
         sent,
         ahead=lambda: still_helped(helping),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -110,7 +110,7 @@ def _counted(count: Callable[[str], None]) -> tuple[Sequence[str], int]:
 
 
 def _form(here: Place, **kwargs: Any) -> Trouble:
-    who = me_or_none()
+    who = get_actor_or_none()
     worker = may(who, "matter.help", here.id, here.path)
     return Trouble(
         signed_in=who is not None,
@@ -125,7 +125,7 @@ def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
     map_, spot = map_queries.in_force(here.id), form.spot().at
     if map_ and spot and not map_.map.extent.holds(*spot):
         form.mark(None, None)  # these fields are hidden: nobody else can empty them
-        spot, extra = None, [*dict.fromkeys([*extra, *lines(Refused(NO_SPOT))])]
+        spot, extra = None, [*dict.fromkeys([*extra, *format_refusal_lines(Refused(NO_SPOT))])]
     answer = make_response(
         render_template(
             "neighbourhood/troubles/report.html",
@@ -147,7 +147,7 @@ def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
 @allow("matter.report")
 def also(code: str) -> Any:
     """One press: I have the same trouble."""
-    by = me_or_none()
+    by = get_actor_or_none()
 
     def sent(made: Matter) -> str:
         if by is None:
@@ -161,9 +161,10 @@ def also(code: str) -> Any:
             by or VISITOR, queries.matter(code), at, stranger=None if by else Stranger()
         ),
         lambda refused: render_template(
-            "neighbourhood/matter.html", **matter_page(queries.matter(code), now(), extra=lines(refused))
+            "neighbourhood/matter.html",
+            **matter_page(queries.matter(code), now(), extra=format_refusal_lines(refused)),
         ),
         sent,
         ahead=lambda: None if by else visiting.count_report(request.remote_addr or ""),
-        within=adding,
+        within=begin_create,
     )

@@ -8,19 +8,19 @@ from datetime import date, datetime
 from micro_projects.community.files import queries as files
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import WrittenPromise
 from micro_projects.proposals.proposal import notifications, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 RECORDED = {
     "consent": N_("提案%(code)s《%(title)s》第%(version)d版已取得场地权利人的书面同意。"),
@@ -60,12 +60,12 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
         version=proposal.version,
         kind=given.kind,
         party=given.party,
-        who=line(given.who)[:80],
-        site=line(given.site)[:120] if given.kind == "consent" else "",
-        conditions=prose(given.conditions)[:LONGEST],
+        who=clean_line(given.who)[:80],
+        site=clean_line(given.site)[:120] if given.kind == "consent" else "",
+        conditions=clean_paragraphs(given.conditions)[:LONGEST],
         yearly_cost=given.yearly_cost if given.kind == "maintainer" else None,
         starts_on=given.starts_on if given.kind == "maintainer" else None,
-        signed_by=line(given.signed_by)[:80],
+        signed_by=clean_line(given.signed_by)[:80],
         signed_on=given.signed_on,
         file_id=given.file_id,
         by_id=by.id,
@@ -74,7 +74,7 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "proposal.condition", proposal.ref, now, kind=row.kind, version=row.version)
+    journal.write_audit_entry(by, "proposal.condition", proposal.ref, now, kind=row.kind, version=row.version)
     msgid = RECORDED["none" if row.party == "none" else row.kind]
     cost = {"cost": row.yearly_cost} if row.kind == "maintainer" else {}
     named = {"code": proposal.code, "title": proposal.title, "version": row.version, **cost}
@@ -87,13 +87,21 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     permit(by, "proposal.withdraw_condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)
-    reason = prose(reason)[:LONGEST]
+    reason = clean_paragraphs(reason)[:LONGEST]
     require(reason, rules.REASON_NEEDED)
     row.withdrawn_at, row.withdrawn_by, row.withdrawn_reason = now, by.id, reason
     db.session.flush()
-    journal.write(by, "proposal.withdraw_condition", proposal.ref, now, kind=row.kind, version=row.version)
+    journal.write_audit_entry(
+        by, "proposal.withdraw_condition", proposal.ref, now, kind=row.kind, version=row.version
+    )
     notifications.send([proposal.author_id], notifications.TAKEN_BACK, proposal, now)
-    _disclose(proposal, row, say(TAKEN_BACK[row.kind], code=proposal.code, title=proposal.title), now, reason)
+    _disclose(
+        proposal,
+        row,
+        build_message(TAKEN_BACK[row.kind], code=proposal.code, title=proposal.title),
+        now,
+        reason,
+    )
 
 
 def _require_whole(given: Promise, now: datetime) -> None:
@@ -101,16 +109,16 @@ def _require_whole(given: Promise, now: datetime) -> None:
     nobody = given.party == "none"
     allowed = given.party in condition_rules.PARTIES and not (nobody and given.kind == "maintainer")
     require(allowed, condition_rules.NO_CONDITION)
-    require(line(given.who), rules.REASON_NEEDED)
+    require(clean_line(given.who), rules.REASON_NEEDED)
     if given.kind == "consent":
-        require(line(given.site), condition_rules.SITE_NEEDED)
+        require(clean_line(given.site), condition_rules.SITE_NEEDED)
     else:
         costed = given.yearly_cost is not None and given.yearly_cost.fen >= 0
         require(costed and given.starts_on is not None, condition_rules.COST_NEEDED)
     if nobody:
-        require(prose(given.conditions), rules.REASON_NEEDED)
+        require(clean_paragraphs(given.conditions), rules.REASON_NEEDED)
         return
-    require(line(given.signed_by) and given.signed_on is not None, condition_rules.SIGNER_NEEDED)
+    require(clean_line(given.signed_by) and given.signed_on is not None, condition_rules.SIGNER_NEEDED)
     assert given.signed_on is not None
     today = now.astimezone(places.calendar().zone).date()
     require(given.signed_on <= today, condition_rules.NOT_YET_SIGNED)
@@ -131,9 +139,9 @@ def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: 
             "condition": row.kind,
             "met": row.withdrawn_at is None,
             "party": row.party,
-            "who": person(row.who_told),
+            "who": mark_person_name(row.who_told),
             "site": row.site or None,
-            "text": said(words),
+            "text": mark_user_text(words),
             "yearly_cost": row.yearly_cost.fen if row.yearly_cost is not None else None,
             "starts_on": row.starts_on.isoformat() if row.starts_on else None,
             "signed_on": row.signed_on.isoformat() if row.signed_on else None,

@@ -13,7 +13,15 @@ from micro_projects.community.files.forms import UploadField
 from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.conditions.rules import ASPECTS, LIKELIHOODS, PARTIES, SEVERITIES, Aspect
-from micro_projects.web.forms import Form, MoneyField, StopValidation, at_most, chosen, public, required
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    StopValidation,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 class AspectForm(Form):
@@ -42,9 +50,9 @@ class AspectForm(Form):
         ],
         default="0",
     )
-    affected = StringField(_l("影响对象"), [Optional(), at_most(200), public])
-    harm = StringField(_l("可能出现的问题"), [Optional(), at_most(400), public])
-    measure = StringField(_l("防范措施"), [Optional(), at_most(400), public])
+    affected = StringField(_l("影响对象"), [Optional(), at_most(200), reject_personal_numbers])
+    harm = StringField(_l("可能出现的问题"), [Optional(), at_most(400), reject_personal_numbers])
+    measure = StringField(_l("防范措施"), [Optional(), at_most(400), reject_personal_numbers])
 
     earlier: Aspect | None = None
     """What the form began with: those words may be left standing."""
@@ -128,7 +136,9 @@ class ConsentForm(_DocumentForm):
     """The owner's consent."""
 
     party = RadioField(
-        _l("场地权利人或管理单位"), [chosen()], choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items()]
+        _l("场地权利人或管理单位"),
+        [require_choice()],
+        choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items()],
     )
     who = StringField(
         _l("单位名称"), [required(), at_most(80)], description=_l("不涉及场地的，写“无”。会公开。")
@@ -141,7 +151,7 @@ class MaintainerForm(_DocumentForm):
 
     party = RadioField(
         _l("管养单位"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items() if k != "none"],
     )
     who = StringField(_l("单位名称"), [required(), at_most(80)], description=_l("会公开。"))

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -38,7 +38,7 @@ class RiskAssessment(Base):
 def _of_risk(text: Any, assessment_id: Any) -> ColumnElement[str]:
     """Of any of the proposal's assessments: one that confirms another has its words, also where they are withheld."""
     of = telling.through(RiskAssessment.proposal_id, assessment_id)
-    return telling.told(text, "proposal", of, "risk.assessed", "said")
+    return telling.redact_column(text, "proposal", of, "risk.assessed", "said")
 
 
 class RiskAspect(Base):
@@ -110,13 +110,15 @@ class WrittenPromise(Base):
     withdrawn_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     withdrawn_reason: Mapped[str] = mapped_column()
     who_told: Mapped[str] = column_property(
-        telling.told(who, "proposal", proposal_id, "proposal.condition", "person", at=at)
+        telling.redact_column(who, "proposal", proposal_id, "proposal.condition", "person", at=at)
     )
     conditions_told: Mapped[str] = column_property(
-        telling.told(conditions, "proposal", proposal_id, "proposal.condition", "said", at=at)
+        telling.redact_column(conditions, "proposal", proposal_id, "proposal.condition", "said", at=at)
     )
     withdrawn_reason_told: Mapped[str] = column_property(
-        telling.told(withdrawn_reason, "proposal", proposal_id, "proposal.condition", "said", at=withdrawn_at)
+        telling.redact_column(
+            withdrawn_reason, "proposal", proposal_id, "proposal.condition", "said", at=withdrawn_at
+        )
     )
 
 
@@ -124,7 +126,7 @@ for table in ("risk_assessment", "risk_aspect"):
     append_only(table)
 never_deleted("written_promise")
 for table in ("risk_assessment", "written_promise"):
-    guard(
+    add_check_trigger(
         f"{table}_on_version",
         table,
         when="INSERT",
@@ -133,14 +135,14 @@ for table in ("risk_assessment", "written_promise"):
             "AND p.state IN ('deliberating','deferred','advanced'))"
         ),
     )
-guard(
+add_check_trigger(
     "written_promise_signed",
     "written_promise",
     when="INSERT",
     sqlite_if="NEW.party <> 'none' AND (NEW.file_id IS NULL OR NEW.signed_by = '' OR NEW.signed_on IS NULL)",
 )
 _FIXED = ("id", "proposal_id", "version", "kind", "party", "who", "site", "conditions", "signed_by", "by_id")
-guard(
+add_check_trigger(
     "written_promise_fixed",
     "written_promise",
     when="UPDATE",
@@ -175,7 +177,7 @@ def _promised(kind: str) -> str:
 
 
 # P10 and P14, held by the database too: nothing goes round the conditions.
-guard(
+add_check_trigger(
     "proposal_conditions_met",
     "proposal",
     when="UPDATE",
@@ -185,7 +187,7 @@ guard(
         f"({_ASSESSED} AND {_LAWFUL} AND {_promised('consent')} AND {_promised('maintainer')})"
     ),
 )
-guard(
+add_check_trigger(
     "proposal_risk_assessed",
     "proposal",
     when="UPDATE",

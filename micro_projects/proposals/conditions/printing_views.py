@@ -7,11 +7,11 @@ from typing import Any
 from flask import abort
 from flask_babel import gettext as _
 
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions.rules import WRITTEN
 from micro_projects.proposals.proposal import page_queries, rules
-from micro_projects.proposals.proposal.withheld import told_text
+from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.web.access import allow
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
@@ -23,14 +23,14 @@ def promise_sheet(code: str, kind: str) -> Any:
     """The sheet to be signed."""
     if kind not in WRITTEN:
         abort(404)
-    return documents.printed(lambda: _sheet(code, kind), f"{code}-{kind}")
+    return documents.send_pdf(lambda: _sheet(code, kind), f"{code}-{kind}")
 
 
 def _sheet(code: str, kind: str) -> Document:
-    sheet = page_queries.sheet(code)
+    sheet = page_queries.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
-    text, consent = found(sheet.version, rules.NO_PROPOSAL), kind == "consent"
+    text, consent = require_found(sheet.version, rules.NO_PROPOSAL), kind == "consent"
     asked = (
         _("下面这件居民提案要用到您的场地。同意的话，请在这张表上签字；有条件，请写清楚。")
         if consent
@@ -42,7 +42,7 @@ def _sheet(code: str, kind: str) -> Document:
             [
                 (_("提案"), f"{p.code} {p.title}"),
                 (_("地点"), text.location),
-                (_("希望怎么办"), told_text(text).wish),
+                (_("希望怎么办"), redact_version(text).wish),
                 (_("估算"), text.estimate),
             ]
         ),

@@ -26,7 +26,7 @@ from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
 
 
-def of(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
+def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
     """The four conditions of each proposal: one statement, whatever their number."""
     rows = list(proposals)
     ids = [p.id for p in rows]
@@ -45,12 +45,12 @@ def _rows_of(ids: Sequence[int]) -> Executable:
 
 def unmet(proposal: Proposal) -> list[str]:
     """Which conditions one proposal lacks."""
-    return condition_rules.unmet(of([proposal])[proposal.id])
+    return condition_rules.unmet(load_conditions([proposal])[proposal.id])
 
 
 def risk_stands(proposal: Proposal) -> bool:
     """Whether its text in force has its risk assessed, after a hearing where that was high (P14)."""
-    return all(line.met for line in of([proposal])[proposal.id] if line.kind == "risk")
+    return all(line.met for line in load_conditions([proposal])[proposal.id] if line.kind == "risk")
 
 
 def freeze_by(cycle: Cycle) -> datetime | None:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles.models import Cycle
@@ -21,7 +21,7 @@ from micro_projects.proposals.conditions import queries as conditions
 from micro_projects.proposals.conditions.rules import LACKS, WRITTEN
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 JOB_NAME = "proposal.remind_conditions"
 DAYS_LEFT = (10, 3)
@@ -77,8 +77,10 @@ def remind(due: Due, now: datetime) -> None:
     lacks = [kind for kind in conditions.unmet(proposal) if kind in WRITTEN]
     until = conditions.freeze_by(queries.cycle_of(proposal))
     if lacks and until and now < until:
-        told = say(REMIND, title=proposal.title, why=[say(LACKS[kind]) for kind in lacks], until=until)
-        send([proposal.author_id], told, f"/proposals/{proposal.code}/conditions", now)
+        told = build_message(
+            REMIND, title=proposal.title, why=[build_message(LACKS[kind]) for kind in lacks], until=until
+        )
+        send_notification([proposal.author_id], told, f"/proposals/{proposal.code}/conditions", now)
 
 
 JOB = Job(JOB_NAME, soon, remind, among=Proposal.state == "advanced")

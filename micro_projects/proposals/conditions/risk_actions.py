@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refused, require
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment
@@ -22,7 +22,7 @@ from micro_projects.proposals.proposal import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 LONGEST = 400
 SENTENCES = {
@@ -45,9 +45,9 @@ def assess_risk(
     missing = condition_rules.incomplete(given)
     if missing:
         raise Refused(condition_rules.ASPECT_MISSING, aspect=condition_rules.ASPECTS[missing])
-    require(line(who), rules.REASON_NEEDED)
-    row = _write(by, proposal, line(who)[:80], given, None, now)
-    journal.write(
+    require(clean_line(who), rules.REASON_NEEDED)
+    row = _write(by, proposal, clean_line(who)[:80], given, None, now)
+    journal.write_audit_entry(
         by,
         "proposal.assess_risk",
         proposal.ref,
@@ -66,13 +66,15 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
     known = condition_queries.assessments(proposal.id)
     require(known, condition_rules.NOT_ASSESSED)
     newest = known[0]
-    state = next(x.state for x in condition_queries.of([proposal])[proposal.id] if x.kind == "risk")
+    state = next(
+        x.state for x in condition_queries.load_conditions([proposal])[proposal.id] if x.kind == "risk"
+    )
     require(state != "met", condition_rules.RISK_STANDS)
     if state == "hearing":
         require(hearing_of(proposal), condition_rules.HEARING_NEEDED)
     old = newest.assessment
     row = _write(by, proposal, old.who, newest.aspects, old.id, now)
-    journal.write(
+    journal.write_audit_entry(
         by,
         "proposal.assess_risk",
         proposal.ref,
@@ -111,7 +113,7 @@ def _require_may(by: Actor, proposal: Proposal) -> None:
 def _clean(given: Aspect) -> Aspect:
     if not given.applies:
         return Aspect(given.aspect, given.likelihood, given.severity)
-    words = (prose(text)[:LONGEST] for text in (given.affected, given.harm, given.measure))
+    words = (clean_paragraphs(text)[:LONGEST] for text in (given.affected, given.harm, given.measure))
     return Aspect(given.aspect, given.likelihood, given.severity, *words)
 
 
@@ -153,7 +155,7 @@ def _disclose(proposal: Proposal, made: Assessed, now: datetime) -> None:
     disclose_about(
         proposal,
         "risk.assessed",
-        say(
+        build_message(
             HEARING if waits else SENTENCES[made.level],
             code=proposal.code,
             title=proposal.title,
@@ -177,7 +179,7 @@ def _aspect_facts(a: Aspect) -> dict[str, object]:
         "aspect": a.aspect,
         "likelihood": a.likelihood,
         "severity": a.severity,
-        "affected": said(a.affected),
-        "harm": said(a.harm),
-        "measure": said(a.measure),
+        "affected": mark_user_text(a.affected),
+        "harm": mark_user_text(a.harm),
+        "measure": mark_user_text(a.measure),
     }

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import BigInteger, ColumnElement, Select, cast, func, literal, null, select
 
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.db.types import UtcDateTime
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
@@ -61,7 +61,7 @@ def amount(column: Any) -> ColumnElement[int]:
 def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """The newest assessment of each, with its worst score and the worst its version was ever given."""
     newest = select(func.max(RiskAssessment.id)).where(RiskAssessment.proposal_id.in_(ids))
-    worst, other = another(RiskAspect, "worst"), another(RiskAssessment, "of that version")
+    worst, other = get_alias(RiskAspect, "worst"), get_alias(RiskAssessment, "of that version")
     own = select(func.max(RiskAspect.likelihood * RiskAspect.severity)).where(
         RiskAspect.assessment_id == RiskAssessment.id
     )

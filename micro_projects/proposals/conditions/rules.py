@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -210,7 +210,7 @@ class Line:
             "condition": self.kind,
             "condition_state": self.state,
             "level": (there.level or None) if there else None,
-            "who": person(there.who) if there else "",
+            "who": mark_person_name(there.who) if there else "",
             "yearly_cost": cost.fen if cost is not None else None,
         }
 

@@ -25,11 +25,11 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.proposals.views import WORDS
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.i18n.locale import binding
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 SHOWN = {
@@ -54,7 +54,7 @@ def cycle_conditions(place: str, year: int) -> Any:
         place=community,
         cycle=cycle,
         rows=rows,
-        lines=condition_queries.of(rows),
+        lines=condition_queries.load_conditions(rows),
         until=condition_queries.freeze_by(cycle),
         at=now(),
         **{**WORDS, **SHOWN},
@@ -65,7 +65,7 @@ def cycle_conditions(place: str, year: int) -> Any:
 @allow("proposal.read")
 def conditions(code: str) -> Any:
     """The four conditions of one proposal: where each stands, who must do what until when."""
-    actor, sheet = me_or_none(), page_queries.sheet(code)
+    actor, sheet = get_actor_or_none(), page_queries.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
     deferred = deferring.why(sheet)
@@ -74,7 +74,7 @@ def conditions(code: str) -> Any:
         "proposals/conditions/conditions.html",
         sheet=sheet,
         p=p,
-        lines=condition_queries.of([p])[p.id],
+        lines=condition_queries.load_conditions([p])[p.id],
         promises=condition_queries.promises(p.id),
         until=condition_queries.freeze_by(sheet.cycle),
         at=now(),
@@ -92,13 +92,13 @@ def risk(code: str) -> Any:
 
 
 def _risk_page(code: str, extra: Any = ()) -> str:
-    actor = me_or_none()
-    sheet = page_queries.sheet(code, judge_id=actor.id if actor and actor.roles else 0)
+    actor = get_actor_or_none()
+    sheet = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
     open_ = p.state in condition_rules.OPEN and may(actor, "proposal.assess_risk", p.place_id, p.path)
-    line = next(one for one in condition_queries.of([p])[p.id] if one.kind == "risk")
-    shows(p.version)
+    line = next(one for one in condition_queries.load_conditions([p])[p.id] if one.kind == "risk")
+    record_version(p.version)
     return render_template(
         "proposals/conditions/risk.html",
         sheet=sheet,
@@ -118,7 +118,7 @@ def _risk_page(code: str, extra: Any = ()) -> str:
 def assessing(code: str) -> Any:
     """The form, beginning from the newest assessment where there is one."""
     proposal = queries.by_code(code)
-    require_no_interest(me(), proposal)
+    require_no_interest(get_actor(), proposal)
     form, known = RiskForm(), condition_queries.assessments(proposal.id)
     if known:
         form.fill(known[0].assessment.who, known[0].aspects)
@@ -135,12 +135,12 @@ def assess(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        risk_actions.assess_risk(me(), proposal, form.who.data, form.aspects(), at)
+        risk_actions.assess_risk(get_actor(), proposal, form.who.data, form.aspects(), at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _assess_page(code, form, lines(refused)),
+        lambda refused: _assess_page(code, form, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
     )
@@ -154,12 +154,12 @@ def confirm_risk(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        risk_actions.confirm_risk(me(), proposal, at)
+        risk_actions.confirm_risk(get_actor(), proposal, at)
 
     return handle_form(
         None,
         do,
-        lambda refused: _risk_page(code, lines(refused)),
+        lambda refused: _risk_page(code, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
     )
@@ -186,12 +186,14 @@ def promise_post(code: str, promise_kind: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        condition_actions.record_promise(me(), proposal, _promise(promise_kind, form, proposal, at), at)
+        condition_actions.record_promise(
+            get_actor(), proposal, _promise(promise_kind, form, proposal, at), at
+        )
 
     return handle_form(
         form,
         do,
-        lambda refused: _promise_page(code, promise_kind, form, lines(refused)),
+        lambda refused: _promise_page(code, promise_kind, form, format_refusal_lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
     )
@@ -200,11 +202,11 @@ def promise_post(code: str, promise_kind: str) -> Any:
 def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
     file_id = None
     if form.document.prepared is not None:
-        with binding():
+        with force_chinese():
             name = _(condition_rules.CONDITIONS[kind])
             alt = _("提案%(code)s的%(kind)s", code=proposal.code, kind=name)
-        kept = file_actions.keep(
-            me(),
+        kept = file_actions.attach_file(
+            get_actor(),
             form.document.prepared,
             proposal.ref,
             proposal.place_id,
@@ -252,12 +254,12 @@ def take_back(code: str, promise_kind: str) -> Any:
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None
-        condition_actions.withdraw_promise(me(), proposal, row, form.reason.data, at)
+        condition_actions.withdraw_promise(get_actor(), proposal, row, form.reason.data, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _take_back_page(code, promise_kind, form, lines(refused)),
+        lambda refused: _take_back_page(code, promise_kind, form, format_refusal_lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
     )
@@ -269,12 +271,12 @@ def _take_back_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
 
 
 def _form_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str = "") -> str:
-    sheet = page_queries.sheet(code)
+    sheet = page_queries.load_proposal_page(code)
     p = sheet.proposal
-    require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
+    require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)
     open_ = p.state in condition_rules.OPEN
     shown = {**WORDS, **SHOWN}
-    shows(p.version)
+    record_version(p.version)
     return render_template(
         template, sheet=sheet, p=p, form=form, kind=kind, open=open_, extra=list(extra), **shown
     )

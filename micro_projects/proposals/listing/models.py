@@ -3,7 +3,7 @@
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.indexes import index_where
 from micro_projects.db.triggers import add_trigger
 from micro_projects.extensions import Base
@@ -31,7 +31,7 @@ class ProposalCount(Base):
     proposals: Mapped[int]
 
 
-SOME = ProposalCount.proposals > fixed(0)
+SOME = ProposalCount.proposals > inline_literal(0)
 """Of a `ProposalCount`, as its index says it."""
 
 _OWN = "FROM subject WHERE id = NEW.id AND cycle_id IS NOT NULL"

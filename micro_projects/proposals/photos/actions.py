@@ -5,13 +5,13 @@ from __future__ import annotations
 from contextlib import suppress
 from datetime import datetime
 
-from micro_projects.community.files.actions import keep
+from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.files.preparing import Prepared, prepare_copy
 from micro_projects.community.journal import actions as journal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.photos import queries, rules
 from micro_projects.proposals.photos.models import ProposalPhoto
 from micro_projects.proposals.proposal.models import Proposal
@@ -26,7 +26,7 @@ def add_photo(by: Actor, proposal: Proposal, photo: Prepared, alt: str, now: dat
     require(proposal.state in rules.STATES, rules.TOO_LATE)
     require(len(queries.of(proposal.id)) < rules.MOST, rules.TOO_MANY, most=rules.MOST)
     public = proposal.state != "draft"
-    file = keep(by, photo, proposal.ref, proposal.place_id, proposal.path, alt, now, public=public)
+    file = attach_file(by, photo, proposal.ref, proposal.place_id, proposal.path, alt, now, public=public)
     row = ProposalPhoto(proposal_id=proposal.id, file_id=file.id)
     db.session.add(row)
     db.session.flush()
@@ -38,10 +38,12 @@ def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) ->
     permit(by, "proposal.remove_photo", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
-    row = found(db.session.get(ProposalPhoto, photo_id), rules.NO_PHOTO)
+    row = require_found(db.session.get(ProposalPhoto, photo_id), rules.NO_PHOTO)
     require(row.proposal_id == proposal.id and row.removed_at is None, rules.NO_PHOTO)
     row.removed_at = now
-    journal.write(by, "proposal.remove_photo", proposal.ref, now, on_behalf_of=behalf, file=row.file_id)
+    journal.write_audit_entry(
+        by, "proposal.remove_photo", proposal.ref, now, on_behalf_of=behalf, file=row.file_id
+    )
 
 
 def publish_photos(proposal: Proposal) -> None:

@@ -7,11 +7,13 @@ from wtforms import StringField
 
 from micro_projects.community.files.forms import PhotoField
 from micro_projects.community.files.rules import ALT_CHARACTERS
-from micro_projects.web.forms import Form, at_most, public
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers
 
 
 class ProposalPhotoForm(Form):
     """One picture; who leaves its words out has those of the title."""
 
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
-    shows = StringField(_l("照片说明"), [at_most(ALT_CHARACTERS), public], description=_l("供读屏软件朗读。"))
+    shows = StringField(
+        _l("照片说明"), [at_most(ALT_CHARACTERS), reject_personal_numbers], description=_l("供读屏软件朗读。")
+    )

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -22,7 +22,7 @@ class ProposalPhoto(Base):
 
 
 never_deleted("proposal_photo")
-guard(
+add_check_trigger(
     "proposal_photo_fixed",
     "proposal_photo",
     when="UPDATE",

@@ -8,7 +8,7 @@ from typing import Any
 from flask import render_template, url_for
 
 from micro_projects.community.files import rules as file_rules
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.photos import queries as photo_queries
@@ -17,11 +17,11 @@ from micro_projects.proposals.photos.forms import ProposalPhotoForm
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.idempotency import taken_back
-from micro_projects.web.transactions import adding
+from micro_projects.web.idempotency import forget_submissions
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/proposals/<code>/photos")
@@ -38,15 +38,15 @@ def add_photo(code: str) -> Any:
     form = ProposalPhotoForm()
 
     def do(at: datetime) -> None:
-        proposal, taken = queries.by_code(code), found(form.photo.prepared, file_rules.EMPTY)
-        photo_actions.add_photo(me(), proposal, taken, form.shows.data or proposal.title, at)
+        proposal, taken = queries.by_code(code), require_found(form.photo.prepared, file_rules.EMPTY)
+        photo_actions.add_photo(get_actor(), proposal, taken, form.shows.data or proposal.title, at)
 
     return handle_form(
         form,
         do,
         lambda refused: _page(form, code, refused),
         url_for("proposals.photos", code=code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -54,18 +54,18 @@ def add_photo(code: str) -> Any:
 @allow("proposal.remove_photo")
 def remove_photo(code: str, number: int) -> Any:
     """Take one away."""
-    taken_back()
+    forget_submissions()
     return handle_form(
         None,
-        lambda at: photo_actions.remove_photo(me(), queries.by_code(code), number, at),
+        lambda at: photo_actions.remove_photo(get_actor(), queries.by_code(code), number, at),
         lambda refused: _page(ProposalPhotoForm(formdata=None), code, refused),
         url_for("proposals.photos", code=code),
     )
 
 
 def _page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) -> str:
-    sheet = page_queries.sheet(code)
-    require_author(me(), sheet.proposal)
+    sheet = page_queries.load_proposal_page(code)
+    require_author(get_actor(), sheet.proposal)
     require(sheet.proposal.state in photo_rules.STATES, photo_rules.TOO_LATE)
     return render_template(
         "proposals/photos.html",
@@ -74,5 +74,5 @@ def _page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) ->
         p=sheet.proposal,
         photos=photo_queries.of(sheet.proposal.id),
         most=photo_rules.MOST,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )

@@ -8,7 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.points import queries
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.points.models import ProposalPoint
@@ -25,7 +25,7 @@ def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> Pro
     late = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
     if late:
         raise Refused(late)
-    map_ = found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
+    map_ = require_found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
     grid = where.grid
     if where.at is not None:
         require(map_.map.extent.holds(*where.at), point_rules.OFF_MAP)
@@ -42,7 +42,7 @@ def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> Pro
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by,
         "proposal.set_point",
         proposal.ref,

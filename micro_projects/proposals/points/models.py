@@ -8,7 +8,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 from micro_projects.proposals.points.rules import STATES
 
@@ -36,7 +36,7 @@ class ProposalPoint(Base):
 
 
 append_only("proposal_point")
-guard(
+add_check_trigger(
     "proposal_point_on_map",
     "proposal_point",
     when="INSERT",
@@ -46,7 +46,7 @@ guard(
         "(NEW.lon BETWEEN m.west AND m.east AND NEW.lat BETWEEN m.south AND m.north)))"
     ),
 )
-guard(
+add_check_trigger(
     "proposal_point_grid",
     "proposal_point",
     when="INSERT",
@@ -56,7 +56,7 @@ guard(
     ),
 )
 _STATES = f"({', '.join(repr(state) for state in STATES)})"
-guard(
+add_check_trigger(
     "proposal_point_before_freezing",
     "proposal_point",
     when="INSERT",

@@ -9,7 +9,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.map_queries import Edition
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points import queries as point_queries
@@ -21,8 +21,8 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker, require_author
 from micro_projects.proposals.views import address
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -37,22 +37,22 @@ def point(code: str) -> Any:
 @allow("proposal.set_point")
 def set_point(code: str) -> Any:
     """Take down where it lies."""
-    form, sheet = PointForm(), page_queries.sheet(code)
+    form, sheet = PointForm(), page_queries.load_proposal_page(code)
     map_ = _map(sheet.proposal)
     form.grid.choices = _choices(map_)
     if not form.validate() or not form.says_something():
         return _page(form, code), 422
     return handle_form(
         None,
-        lambda at: point_actions.set_point(me(), sheet.proposal, form.where(map_.drawing.to), at),
-        lambda refused: _page(form, code, lines(refused)),
+        lambda at: point_actions.set_point(get_actor(), sheet.proposal, form.where(map_.drawing.to), at),
+        lambda refused: _page(form, code, format_refusal_lines(refused)),
         address(code),
     )
 
 
 def _page(form: PointForm, code: str, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(code)
-    p, by = sheet.proposal, me()
+    sheet = page_queries.load_proposal_page(code)
+    p, by = sheet.proposal, get_actor()
     require_author(by, p)
     late = point_rules.in_time(p.state, author=not is_worker(by, p.path))
     if late:
@@ -86,7 +86,7 @@ def spot(map_: Edition, point_: Point | None) -> tuple[int, int] | None:
 
 
 def _map(proposal: Proposal) -> Edition:
-    return found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
+    return require_found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
 
 
 def _choices(map_: Edition) -> list[SelectChoice]:

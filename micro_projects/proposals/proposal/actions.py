@@ -20,18 +20,23 @@ from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.points.actions import carry_point
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
-from micro_projects.proposals.proposal.moving import is_worker, require_author, require_no_vote, take
+from micro_projects.proposals.proposal.moving import (
+    is_worker,
+    require_author,
+    require_no_vote,
+    transition_proposal,
+)
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.proposals.similar import actions as similar_actions
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 WITHDRAWN = N_("提案%(code)s《%(title)s》由提案人撤回，不再往下办理。")
 
@@ -55,7 +60,7 @@ def draft(
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
     db.session.add(ProposalDraft(proposal_id=proposal.id, **words.clean().columns(), saved_at=now))
     db.session.flush()
-    journal.write(by, "proposal.draft", proposal.ref, now, on_behalf_of=_other(by, author))
+    journal.write_audit_entry(by, "proposal.draft", proposal.ref, now, on_behalf_of=_other(by, author))
     return proposal
 
 
@@ -80,7 +85,7 @@ def edit(
     row.saved_at = now
     proposal.title, proposal.kind, proposal.estimate = words.title, words.kind, words.estimate
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
-    journal.write(by, "proposal.edit", proposal.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "proposal.edit", proposal.ref, now, on_behalf_of=behalf)
 
 
 def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -89,7 +94,7 @@ def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
     behalf = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
     proposal.similar_shown_at = now
-    journal.write(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=behalf)
 
 
 def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -113,7 +118,9 @@ def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
     add_version(proposal, words, proposal.author_id, now)
     db.session.delete(row)
     publish_photos(proposal)
-    take(proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, draft=draft_code)
+    transition_proposal(
+        proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, draft=draft_code
+    )
     _tell_submitted(proposal, cycle, now)
 
 
@@ -128,16 +135,18 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
         require(is_worker(by, proposal.path), rules.NOT_LISTED)
         require(entry.place_id == proposal.place_id and entry.removed_at is None, rules.NOT_LISTED)
     else:
-        entry = found(queries.entry_of(by.id, proposal.place_id), rules.NOT_LISTED)
+        entry = require_found(queries.entry_of(by.id, proposal.place_id), rules.NOT_LISTED)
     require(entry.person_id != proposal.author_id, rules.OWN_PROPOSAL)
     require(not seconding_queries.has_seconded(proposal.id, entry.id), rules.ALREADY_SECONDED)
     db.session.add(Second(proposal_id=proposal.id, entry_id=entry.id, at=now))
     proposal.seconds += 1
     db.session.flush()
     behalf = _other(by, entry.person_id)
-    journal.write(by, "proposal.support", proposal.ref, now, on_behalf_of=behalf, seconds=proposal.seconds)
+    journal.write_audit_entry(
+        by, "proposal.support", proposal.ref, now, on_behalf_of=behalf, seconds=proposal.seconds
+    )
     if proposal.seconds >= cycle.pack.seconders:
-        take(proposal, "second", by=by, at=now, seconds=proposal.seconds)
+        transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
         notifications.send([proposal.author_id], notifications.SECONDED, proposal, now)
 
 
@@ -147,7 +156,7 @@ def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
     cycle = queries.cycle_of(proposal)
     until = queries.seconding_until(cycle)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
-    take(proposal, "fail_seconding", by=by, at=now, seconds=proposal.seconds)
+    transition_proposal(proposal, "fail_seconding", by=by, at=now, seconds=proposal.seconds)
     notifications.send([proposal.author_id], notifications.NOT_SECONDED, proposal, now)
 
 
@@ -156,12 +165,12 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
     permit(by, "proposal.withdraw", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     was_draft = proposal.state == "draft"
-    take(proposal, "withdraw", by=by, at=now, on_behalf_of=behalf)
+    transition_proposal(proposal, "withdraw", by=by, at=now, on_behalf_of=behalf)
     if not was_draft:
         disclose_about(
             proposal,
             "proposal.withdrawn",
-            say(WITHDRAWN, code=proposal.code, title=proposal.title),
+            build_message(WITHDRAWN, code=proposal.code, title=proposal.title),
             at=now,
             facts={"proposal": proposal.code, "version": proposal.version},
         )
@@ -173,7 +182,7 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     told = notifications.UNSENT if proposal.state == "draft" else notifications.LAPSED
     if queries.may_yet_be_carried(proposal, now):
         told = notifications.LAPSED_DEFERRED
-    take(proposal, "lapse", by=by, at=now)
+    transition_proposal(proposal, "lapse", by=by, at=now)
     notifications.send([proposal.author_id], told, proposal, now)
 
 
@@ -198,7 +207,9 @@ def carry(
     proposal.copied_from_id = old.copied_from_id
     _number(proposal, cycle, now)
     add_version(proposal, words, old.author_id, now)
-    take(proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, carried=old.code)
+    transition_proposal(
+        proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, carried=old.code
+    )
     carry_point(by, old, proposal, now)
     for photo, shows in photos:
         add_photo(by, proposal, photo, shows, now)
@@ -207,7 +218,7 @@ def carry(
     proposal.seconds = len(entries)
     db.session.flush()
     if proposal.seconds >= cycle.pack.seconders:
-        take(proposal, "second", by=by, at=now, seconds=proposal.seconds)
+        transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
     _tell_submitted(proposal, cycle, now)
     return proposal
 
@@ -225,7 +236,7 @@ def sound(proposal: Proposal, words: Text) -> Text:
 
 def require_no_contact(words: Text) -> None:
     """Refused when somebody's number is in a text that others will read."""
-    pii.require_none(*(value for value in words.columns().values() if isinstance(value, str)))
+    pii.require_no_personal_numbers(*(value for value in words.columns().values() if isinstance(value, str)))
 
 
 def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) -> ProposalVersion:

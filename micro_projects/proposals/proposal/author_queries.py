@@ -8,13 +8,13 @@ from sqlalchemy import ColumnElement, Select, select
 
 from micro_projects.community.people.household_queries import select_households as select_households
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.proposals.proposal.models import Proposal
 
 
 def select_authors(proposal_id: Any) -> Select[int]:
     """Of one proposal."""
-    part = another(Proposal, "part")
+    part = get_alias(Proposal, "part")
     parts = select(part.id, part.author_id)
     found = parts.where(part.id == proposal_id).cte(recursive=True)
     found = found.union(parts.where(part.merged_into_id == found.c.id))
@@ -29,7 +29,7 @@ def select_housemates(proposal_id: int) -> Select[int]:
 
 def select_written(person_id: int | None) -> Select[int]:
     """The proposals of which somebody, or one of their household, is an author."""
-    part, reader = another(Proposal, "part"), another(Person, "reader")
+    part, reader = get_alias(Proposal, "part"), get_alias(Person, "reader")
     they = select(reader.id).where(reader.id == person_id)
     parts = select(part.id, part.merged_into_id)
     own = parts.where(part.author_id.in_(select_households(they).union(they))).cte(recursive=True)

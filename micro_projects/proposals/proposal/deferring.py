@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log import queries as notices
@@ -17,8 +17,8 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import deferral_queries, notifications, queries
 from micro_projects.proposals.proposal.moving import take_each
-from micro_projects.proposals.proposal.page_queries import Sheet
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.proposals.proposal.page_queries import ProposalPage
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 BY_COUNCIL = N_("居民议事会决定顺延，理由见会议纪要。")
 RESULT_UPHELD = N_("对决议公开的异议成立，所以顺延；钱留在年度资金，不由别的提案递补。")
@@ -39,30 +39,30 @@ NOT_FOR_CONDITIONS = (EXCLUDED, NO_LIST[EXCLUDED], COUNTED)
 """Reasons that meeting the conditions does not take away."""
 
 
-def why(read: Sheet) -> Sentence | None:
+def why(read: ProposalPage) -> Sentence | None:
     """The reason of the newest deferral, with no statement; None when it is not deferred."""
     if read.proposal.state != "deferred":
         return None
     facts: Any = canonical.load((read.deferral or "{}").encode())
     instead = NO_LIST if facts.get("no_list") else {}
     if facts.get("excluded"):
-        return say(instead.get(EXCLUDED, EXCLUDED))
+        return build_message(instead.get(EXCLUDED, EXCLUDED))
     if facts.get("no_money"):
-        return say(NO_MONEY)
+        return build_message(NO_MONEY)
     if facts.get("counted"):
-        return say(COUNTED)
+        return build_message(COUNTED)
     before = facts.get("from")
     if before == "selected":
-        return say(RESULT_UPHELD)
-    reason = _left_off(read) if before == "advanced" else say(BY_COUNCIL)
+        return build_message(RESULT_UPHELD)
+    reason = _left_off(read) if before == "advanced" else build_message(BY_COUNCIL)
     return replace(reason, msgid=instead.get(reason.msgid, reason.msgid))
 
 
-def _left_off(read: Sheet) -> Sentence:
+def _left_off(read: ProposalPage) -> Sentence:
     """What kept it off the list when that was fixed."""
     if read.objected:
-        return say(OBJECTED, codes={"names": deferral_queries.codes(read.objected)})
-    return say(INCOMPLETE if read.d2_let_go else ON_NOTICE)
+        return build_message(OBJECTED, codes={"names": deferral_queries.codes(read.objected)})
+    return build_message(INCOMPLETE if read.d2_let_go else ON_NOTICE)
 
 
 def defer_left(cycle_id: int, now: datetime) -> None:
@@ -70,7 +70,7 @@ def defer_left(cycle_id: int, now: datetime) -> None:
     left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
     told = left and due_queries.is_counted(cycle_id) and due_queries.has_result(cycle_id)
     if told and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
-        with together():
+        with batch_notifications():
             take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
             for proposal in left:
                 notifications.send([proposal.author_id], notifications.MISSED_VOTE, proposal, now)

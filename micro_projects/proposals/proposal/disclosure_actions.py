@@ -14,7 +14,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices.actions import post_notice, require_gate, shut_gates
@@ -35,10 +35,10 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
 )
-from micro_projects.proposals.proposal.moving import take, take_each
+from micro_projects.proposals.proposal.moving import take_each, transition_proposal
 from micro_projects.proposals.proposal.withheld import OWN_WORDS, withheld_words
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 D1_TEXT = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
@@ -76,7 +76,7 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
         "D1",
         cycle.subject,
         [p.ref for p in passed],
-        say(D1_TEXT, year=cycle.year, submitted=len(every), passed=len(passed)),
+        build_message(D1_TEXT, year=cycle.year, submitted=len(every), passed=len(passed)),
         now,
         facts={"proposals": [_facts(p, versions[p.id], screenings.get(p.id), withheld) for p in every]},
     )
@@ -93,7 +93,7 @@ def _facts(
         "proposal": proposal.code,
         "outcome": proposal.state,
         "ground": screening.ground if screening else None,
-        "reason": WITHHELD if reason in gone else reason and said(reason),
+        "reason": WITHHELD if reason in gone else reason and mark_user_text(reason),
         "seconds": proposal.seconds,
         "version": version.number,
         "text": text_facts(version, gone),
@@ -105,7 +105,9 @@ def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict
     """A proposal's text as disclosed: what its author wrote in sentences can be withheld field by field."""
     facts = queries.text_of(version).facts()
     own = {name: str(facts[name]) for name in OWN_WORDS if name in facts}
-    return facts | {name: WITHHELD if words in withheld else said(words) for name, words in own.items()}
+    return facts | {
+        name: WITHHELD if words in withheld else mark_user_text(words) for name, words in own.items()
+    }
 
 
 def supplement(
@@ -142,7 +144,11 @@ def _supplements(
             [one.ref for one in some],
             _why(why, some),
             now,
-            facts={"supplement": why, "correction": correction and said(correction), "proposals": told},
+            facts={
+                "supplement": why,
+                "correction": correction and mark_user_text(correction),
+                "proposals": told,
+            },
             supersedes=before or queries.first_notice(cycle.id, kind),
             reason_code=why,
         )
@@ -156,10 +162,10 @@ def _answered(kind: str) -> bool:
 
 def _why(why: str, proposals: Sequence[Proposal]) -> Sentence:
     if proposals[1:]:
-        return say(SUPPLEMENT_OF_SEVERAL[why], count=len(proposals))
+        return build_message(SUPPLEMENT_OF_SEVERAL[why], count=len(proposals))
     (one,) = proposals
     version = {"version": one.version} if why == "substance" else {}
-    return say(SUPPLEMENT[why], code=one.code, title=one.title, **version)
+    return build_message(SUPPLEMENT[why], code=one.code, title=one.title, **version)
 
 
 def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
@@ -168,7 +174,7 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
         return
     if ids := [s.id for s in subjects if s.kind == "proposal"]:
         rows = [(notice.id, notice.kind, *shown) for shown in db.session.execute(*_in_force(ids))]
-        bulk.put(DisclosedText, "notice_id kind proposal_id version text_hash", rows)
+        bulk.insert_rows(DisclosedText, "notice_id kind proposal_id version text_hash", rows)
 
 
 @built_once
@@ -197,10 +203,10 @@ def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
     require_gate(proposal.ref, "D1", now)
     require(not queries.rerun_pending(proposal.id), rules.RERUN_PENDING)
     require(may_begin(proposal, now), WRONG_STATE)
-    take(proposal, "begin", by=by, at=now)
+    transition_proposal(proposal, "begin", by=by, at=now)
     counted = due_queries.is_counted(queries.cycle_of(proposal).id)
     if counted:  # no session takes it up any more
-        take(proposal, "defer", by=by, at=now, counted=True)
+        transition_proposal(proposal, "defer", by=by, at=now, counted=True)
     notifications.send(
         [proposal.author_id], notifications.AFTER_COUNT if counted else notifications.BEGUN, proposal, now
     )
@@ -270,9 +276,9 @@ def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
     """What is on the ballot already can get no new version: it owes one all the same, and is not approved."""
-    at, owing = bulk.stored(now), _in(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
+    at, owing = bulk.encode_instant(now), _in(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
-    bulk.put(Rerun, "proposal_id notice_id kind version at", rows)
+    bulk.insert_rows(Rerun, "proposal_id notice_id kind version at", rows)
     asked = _in(owing, *rules.MAY_OWE)
     for one in _in(asked, "deferred"):
         if later := queries.carried_to(one.id):
@@ -288,7 +294,7 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
 
 
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
-    with inbox.together():
+    with inbox.batch_notifications():
         for one in proposals:
             notifications.send([one.author_id], msgid, one, now)
 
@@ -301,7 +307,7 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
     for row in owed:
         row.settled_at = now
     db.session.flush()
-    journal.write(by, "proposal.settle", proposal.ref, now, version=proposal.version)
+    journal.write_audit_entry(by, "proposal.settle", proposal.ref, now, version=proposal.version)
     if any(row.kind == "D1" for row in owed):
         supplement(by, "D1", proposal, now, why="substance")
 
@@ -309,4 +315,4 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
 def close_appeals(by: Actor, cycle: Cycle, now: datetime) -> None:
     """The notice of proposals is over: who was screened out and did not appeal stays so (P4). The clock."""
     permit(by, "proposal.close_appeals", cycle.place_id, cycle.path)
-    journal.write(by, "proposal.close_appeals", cycle.ref, now)
+    journal.write_audit_entry(by, "proposal.close_appeals", cycle.ref, now)

@@ -30,10 +30,10 @@ from micro_projects.web.forms import (
     MoneyField,
     ValidationError,
     at_most,
-    chosen,
-    narrow,
-    public,
+    reject_personal_numbers,
+    require_choice,
     required,
+    to_half_width,
 )
 
 
@@ -99,9 +99,11 @@ class DraftForm(WordsForm):
         _l("代哪位居民填写"),
         [Optional(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
-    organisation = StringField(_l("由单位提出的，写单位名称"), [Optional(), at_most(80), public])
+    organisation = StringField(
+        _l("由单位提出的，写单位名称"), [Optional(), at_most(80), reject_personal_numbers]
+    )
     survey_answers = IntegerField(
         _l("需求调查收回几份答卷"),
         [Optional(), NumberRange(0, 100_000, _l("请填写 0 到 100000 的整数。"))],
@@ -124,7 +126,7 @@ class SecondForm(Form):
         _l("代哪位居民附议"),
         [required(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 
@@ -147,7 +149,7 @@ class ScreenForm(Form):
 
     passed = RadioField(
         _l("初审结果"),
-        [chosen()],
+        [require_choice()],
         choices=yes_no(_l("通过"), _l("不通过")),
     )
     ground = SelectField(
@@ -160,7 +162,7 @@ class ScreenForm(Form):
     )
     reason = TextAreaField(
         _l("理由"),
-        [required(), at_most(rules.LONGEST_TEXT), public],
+        [required(), at_most(rules.LONGEST_TEXT), reject_personal_numbers],
         description=_l("会公开。只谈形式要件和条款，不评价好坏；不要写个人的姓名、电话、住址。"),
     )
 
@@ -175,7 +177,7 @@ class AppealForm(Form):
 
     text = TextAreaField(
         _l("申诉理由"),
-        [required(), at_most(rules.LONGEST_TEXT), public],
+        [required(), at_most(rules.LONGEST_TEXT), reject_personal_numbers],
         description=_l("会交给议事会成员，并公开。"),
     )
 
@@ -185,7 +187,7 @@ class DecisionForm(Form):
 
     approved = RadioField(
         _l("决定"),
-        [chosen()],
+        [require_choice()],
         choices=yes_no(_l("审定立项"), _l("不予审定")),
     )
     meeting_number = StringField(_l("会议文号"), [required(), at_most(80)])

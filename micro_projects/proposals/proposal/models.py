@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
 from micro_projects.db.indexes import index_of_given, index_where
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import not_let_go
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
@@ -200,24 +200,24 @@ class Decision(Base):
     """A legal ground's code, when refused."""
     reason: Mapped[str] = mapped_column()
     reason_told: Mapped[str] = column_property(
-        telling.told(reason, "proposal", proposal_id, "proposal.", "facts", at=at)
+        telling.redact_column(reason, "proposal", proposal_id, "proposal.", "facts", at=at)
     )
 
 
-only_steps("proposal", MACHINE)
+enforce_transitions("proposal", MACHINE)
 for table in ("proposal", "second", "screening", "screening_appeal"):
     never_deleted(table)
 for table in ("disclosed_text", "proposal_version"):
     append_only(table)
 never_deleted("rerun")
-guard(
+add_check_trigger(
     "subject_code_fixed",
     "subject",
     when="UPDATE",
     columns="code",
     sqlite_if="NEW.code <> OLD.code AND NOT (OLD.kind = 'proposal' AND substr(OLD.code, 1, 6) = 'draft-')",
 )
-guard(
+add_check_trigger(
     "second_not_author",
     "second",
     when="INSERT",
@@ -226,13 +226,13 @@ guard(
         "WHERE e.id = NEW.entry_id AND p.id = NEW.proposal_id)"
     ),
 )
-guard(
+add_check_trigger(
     "screening_decided_once",
     "screening",
     when="UPDATE",
     sqlite_if="OLD.decided_at IS NOT NULL",
 )
-guard(
+add_check_trigger(
     "screening_appeal_decided_once",
     "screening_appeal",
     when="UPDATE",
@@ -248,7 +248,7 @@ for source, target, kind, since in (
     ("selected", "approved", "D3", "OLD.state_since"),
     ("selected", "refused", "D3", "OLD.state_since"),
 ):
-    guard(
+    add_check_trigger(
         f"proposal_{kind.lower()}_{target}",
         "proposal",
         when="UPDATE",
@@ -265,7 +265,7 @@ _RESOLVED = (
     "AND v.text_hash = {D2} AND v.text_hash = {D3})"
 )
 # Invariant 3: only the text of D2 and D3 in force is approved.
-guard(
+add_check_trigger(
     "proposal_text_resolved",
     "proposal",
     when="UPDATE",

@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
@@ -17,7 +17,7 @@ from micro_projects.proposals.conditions.queries import interested
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 STEPPED = {
     "begin": N_("提案%(code)s《%(title)s》开始商议，居民可以发表意见、提问。"),
@@ -74,7 +74,7 @@ AFTER_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成�
 PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提案已经立项，或者还可能经复议立项。")
 
 
-def take(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
+def transition_proposal(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Take step `act` of the table and tell ``proposal_moved``. The caller has permitted it."""
     take_all([proposal], act, by=by, at=at, **facts)
 
@@ -108,14 +108,14 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
     by_state: dict[str, list[Proposal]] = {}
     for one in proposals:
         by_state.setdefault(one.state, []).append(one)
-    with many(), together(), followers_of([one.id for one in proposals]):
+    with many(), batch_notifications(), followers_of([one.id for one in proposals]):
         for alike in by_state.values():
             take_all(alike, act, by=by, at=at, **facts)
 
 
 def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, excluded: bool = False) -> None:
     """They end after a void round, for their text cannot be approved or they are `excluded`: no count tells that."""
-    with many(), together(), followers_of([one.id for one in proposals]):
+    with many(), batch_notifications(), followers_of([one.id for one in proposals]):
         for proposal in proposals:
             _disclose(proposal, PLACE_TAKEN if excluded else NOT_VOTED_AGAIN, "on_ballot", at)
 
@@ -124,7 +124,7 @@ def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None
     disclose_about(
         proposal,
         "proposal.moved",
-        say(words, code=proposal.code, title=proposal.title),
+        build_message(words, code=proposal.code, title=proposal.title),
         at=at,
         facts={
             "became": proposal.state,

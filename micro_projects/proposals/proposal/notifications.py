@@ -11,7 +11,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。接下来征集%(needed)d人附议，%(until)s截止。")
 SECONDED = N_("提案《%(title)s》附议人数已够，接下来由街道初审。")
@@ -101,8 +101,8 @@ def send(
     people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: object
 ) -> None:
     """One message about a proposal."""
-    told = say(msgid, title=proposal.title, **facts)
-    inbox.send(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
+    told = build_message(msgid, title=proposal.title, **facts)
+    inbox.send_notification(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
 
 
 def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:
@@ -111,7 +111,10 @@ def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: o
     if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
         place = db.session.get_one(Place, proposals[0].place_id)
         told = [
-            (say(msgid, title=one.title, **facts), f"/c/{place.code}/counter/{entries[one.author_id]}")
+            (
+                build_message(msgid, title=one.title, **facts),
+                f"/c/{place.code}/counter/{entries[one.author_id]}",
+            )
             for one in proposals
             if one.author_id in entries
         ]

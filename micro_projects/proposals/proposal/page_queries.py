@@ -28,14 +28,14 @@ from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.periods.queries import unaccounted
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED, select_counts
@@ -212,7 +212,7 @@ _counts = built_once(select_counts)
 
 
 @unpacks_until("seconded")
-class Sheet(NamedTuple):
+class ProposalPage(NamedTuple):
     """Everything of a proposal that its own page shows first."""
 
     proposal: Proposal
@@ -258,13 +258,13 @@ class Sheet(NamedTuple):
     """Of one that is screened out: whether an outage is not accounted for in a D1 of its cycle."""
 
 
-def sheet(code: str, entry_id: int = 0, judge_id: int = 0) -> Sheet:
+def load_proposal_page(code: str, entry_id: int = 0, judge_id: int = 0) -> ProposalPage:
     """A proposal with all that belongs to it; refused (404) when there is none. One statement."""
-    row = found(
+    row = require_found(
         db.session.execute(*_sheet(code, entry_id, judge_id, judged=bool(judge_id))).first(),
         rules.NO_PROPOSAL,
     )
-    return Sheet(*cast(tuple[Any, ...], row))
+    return ProposalPage(*cast(tuple[Any, ...], row))
 
 
 @built_once
@@ -305,9 +305,9 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year))),
             case((Proposal.state == "deferred", deferral_queries.newest(JournalEntry.facts))),
             case((Proposal.state == "refused", asking_limit())),
-            case((Proposal.state == fixed("deferred"), deferral_queries.objected())),
-            case((Proposal.state == fixed("deferred"), deferral_queries.let_go())),
-            case((Proposal.state == fixed("screened_out"), down)),
+            case((Proposal.state == inline_literal("deferred"), deferral_queries.objected())),
+            case((Proposal.state == inline_literal("deferred"), deferral_queries.let_go())),
+            case((Proposal.state == inline_literal("screened_out"), down)),
         )
         .join(named, named.id == Proposal.id)
         .join(Cycle, Cycle.id == named.cycle_id)
@@ -385,7 +385,7 @@ def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, Propos
         ProposalVersion.proposal_id == proposal_id, ProposalVersion.number.in_((number, number - 1))
     )
     rows = {v.number: v for v in db.session.scalars(query)}
-    return found(rows.get(number), rules.NO_PROPOSAL), rows.get(number - 1)
+    return require_found(rows.get(number), rules.NO_PROPOSAL), rows.get(number - 1)
 
 
 def next_cycle(place_id: int, after_year: int) -> Cycle | None:

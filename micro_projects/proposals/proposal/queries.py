@@ -14,11 +14,11 @@ from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import (
@@ -40,7 +40,7 @@ from micro_projects.proposals.proposal.seconding_queries import seconding_entrie
 
 def by_code(code: str) -> Proposal:
     """The proposal people call `code`; refused (404) when there is none."""
-    return found(find(code), rules.NO_PROPOSAL)
+    return require_found(find(code), rules.NO_PROPOSAL)
 
 
 def find(code: str) -> Proposal | None:
@@ -165,7 +165,7 @@ def draft(proposal_id: int) -> ProposalDraft:
 
 def version(proposal_id: int, number: int) -> ProposalVersion:
     """One frozen text; refused (404) when there is none of that number."""
-    return found(db.session.get(ProposalVersion, (proposal_id, number)), rules.NO_PROPOSAL)
+    return require_found(db.session.get(ProposalVersion, (proposal_id, number)), rules.NO_PROPOSAL)
 
 
 def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
@@ -209,7 +209,7 @@ def entry(code: str, place_id: int) -> RollEntry:
     query = select(RollEntry).where(
         RollEntry.code == code, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
-    return found(db.session.scalar(query), rules.NOT_LISTED)
+    return require_found(db.session.scalar(query), rules.NOT_LISTED)
 
 
 def entry_typed(typed: str, place_id: int) -> RollEntry:
@@ -364,7 +364,7 @@ def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
 
 def carry_until(place_id: Any, year: Any) -> ScalarSelect[datetime | None]:
     """When the time to propose ends in a community's next cycle after a year; NULL before that is open."""
-    later, its, phase = another(Cycle, "carry"), another(SubjectRow, "carry"), another(Phase, "carry")
+    later, its, phase = get_alias(Cycle, "carry"), get_alias(SubjectRow, "carry"), get_alias(Phase, "carry")
     query = select(func.min(phase.ends_at)).where(phase.cycle_id == later.id, phase.name == "proposing")
     query = query.where(its.id == later.id, its.place_id == place_id, later.year > year)
     query = query.where(later.state.in_(("open", "ended")))

@@ -8,7 +8,7 @@ from sqlalchemy import Exists, Select, select
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.people.models import RollEntry
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import (
     Proposal,
@@ -33,7 +33,7 @@ def seconded_by(entry_id: int) -> Exists:
 
 def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
     """Every entry of those who second it: who left a roll and came back has several."""
-    then = another(RollEntry, "seconded_as")
+    then = get_alias(RollEntry, "seconded_as")
     query = select(RollEntry.id).join(then, then.person_id == RollEntry.person_id)
     return query.join(Second, Second.entry_id == then.id).where(Second.proposal_id == proposal_id)
 

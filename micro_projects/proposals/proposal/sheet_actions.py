@@ -13,7 +13,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, Second
-from micro_projects.proposals.proposal.moving import is_worker, take
+from micro_projects.proposals.proposal.moving import is_worker, transition_proposal
 from micro_projects.web.access import permit
 
 
@@ -36,8 +36,10 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     for one in entries:
         proposal.seconds += 1
         facts = {"paper": 1, "seconds": proposal.seconds}
-        journal.write(by, "proposal.support", proposal.ref, now, on_behalf_of=one.person_id, **facts)
+        journal.write_audit_entry(
+            by, "proposal.support", proposal.ref, now, on_behalf_of=one.person_id, **facts
+        )
     db.session.flush()
     if proposal.seconds >= cycle.pack.seconders:
-        take(proposal, "second", by=by, at=now, seconds=proposal.seconds)
+        transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
         notifications.send([proposal.author_id], notifications.SECONDED, proposal, now)

@@ -47,13 +47,13 @@ from micro_projects.proposals.proposal.life import (
     VOTE_OVER,
 )
 from micro_projects.proposals.proposal.machine import MACHINE, STATES
-from micro_projects.proposals.proposal.page_queries import Sheet
+from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.proposals.versions import rules as version_rules
 from micro_projects.web.access import may
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import moment
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import Sentence, fill, say
+from micro_projects.web.i18n.messages import Sentence, build_message, format_message
 
 
 def attempt(do: Callable[[], object]) -> tuple[list[str], int]:
@@ -61,13 +61,13 @@ def attempt(do: Callable[[], object]) -> tuple[list[str], int]:
     try:
         do()
     except Refused as refused:
-        return lines(refused), refused.refusal.status
+        return format_refusal_lines(refused), refused.refusal.status
     return [], 200
 
 
 def said(sentence: Sentence) -> str:
     """A sentence in the reader's language."""
-    return fill(_(sentence.msgid), sentence.kept(), language())
+    return format_message(_(sentence.msgid), sentence.kept(), language())
 
 
 def life(proposal: Any) -> list[dict[str, Any]]:
@@ -131,7 +131,7 @@ class OpenActs:
     decision: bool = False
 
 
-def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: datetime) -> OpenActs:
+def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, now: datetime) -> OpenActs:
     """Which acts stand open for somebody, by role and by rule."""
     p = sheet.proposal
     if actor is None:
@@ -167,7 +167,7 @@ def open_acts(sheet: Sheet, actor: Actor | None, until: datetime | None, now: da
     )
 
 
-def _may_appeal(sheet: Sheet, now: datetime) -> bool:
+def _may_appeal(sheet: ProposalPage, now: datetime) -> bool:
     """Until the first D1 ends, and while an outage's days are owed to it."""
     if sheet.d1_ends is None or now < sheet.d1_ends:
         return True
@@ -177,7 +177,7 @@ def _may_appeal(sheet: Sheet, now: datetime) -> bool:
     return notice is not None and seems_over(notice, now)
 
 
-def _may_carry(sheet: Sheet, now: datetime) -> bool:
+def _may_carry(sheet: ProposalPage, now: datetime) -> bool:
     """Whether the next cycle takes it now."""
     p = sheet.proposal
     following = page_queries.next_cycle(p.place_id, sheet.cycle.year) if p.number is not None else None
@@ -188,13 +188,13 @@ def _may_carry(sheet: Sheet, now: datetime) -> bool:
     return in_time and queries.entry_of(p.author_id, p.place_id) is not None
 
 
-def unsent(sheet: Sheet, now: datetime) -> bool:
+def unsent(sheet: ProposalPage, now: datetime) -> bool:
     """Whether it is a draft that nobody submitted in time."""
     p = sheet.proposal
     return p.number is None and p.state in ("draft", "lapsed") and sheet.window_ends <= now
 
 
-def deadline(sheet: Sheet) -> datetime | None:
+def deadline(sheet: ProposalPage) -> datetime | None:
     """Until when the step of now is open or due, where there is such a day."""
     pack, state = sheet.cycle.pack, sheet.proposal.state
     if state == "submitted":
@@ -210,12 +210,12 @@ def deadline(sheet: Sheet) -> datetime | None:
     return _end(sheet, start, days)
 
 
-def _end(sheet: Sheet, start: datetime, days: int) -> datetime:
+def _end(sheet: ProposalPage, start: datetime, days: int) -> datetime:
     until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
     return max(until, lost_days.until_in(sheet.extended)) if sheet.extended else until
 
 
-def held_sentence(sheet: Sheet, held: Held) -> str:
+def held_sentence(sheet: ProposalPage, held: Held) -> str:
     """The first sentence while an objection holds it, or its author owes a new text; empty when nothing does."""
     p = sheet.proposal
     kinds, text = HELD.get(p.state, ("", ""))
@@ -223,16 +223,16 @@ def held_sentence(sheet: Sheet, held: Held) -> str:
     holding = [one for one in held.objections if one.notice_id in notices]
     if holding:
         last = max(holding, key=lambda one: one.due_at or one.entered_at)
-        return said(say(text, who=holds.who(last)))
+        return said(build_message(text, who=holds.who(last)))
     if sheet.owed and p.state in ("screened_in", "deliberating"):
         owed = queries.pending_reruns(p.id)
         text = OWED if any(one.kind == "D1" for one in owed) else OWED_FOR_VOTE
-        return said(say(text, until=_end(sheet, max(one.at for one in owed), rules.RERUN_DAYS)))
+        return said(build_message(text, until=_end(sheet, max(one.at for one in owed), rules.RERUN_DAYS)))
     return ""
 
 
 def first_sentence(
-    sheet: Sheet, until: datetime | None, now: datetime, life: Sequence[dict[str, Any]] = ()
+    sheet: ProposalPage, until: datetime | None, now: datetime, life: Sequence[dict[str, Any]] = ()
 ) -> str:
     """What the reader came to know, in one sentence: as its `life` tells it, where another package has it in hand."""
     usual = ANSWERS_NOW[sheet.proposal.state]

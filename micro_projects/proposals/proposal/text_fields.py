@@ -78,7 +78,7 @@ class Text:
         """What is kept: normalised once, because it is hashed."""
         kept = self.columns()
         for name, about in SAID.items():
-            kept[name] = (text.prose if about.prose else text.line)(kept[name])[: about.most]
+            kept[name] = (text.clean_paragraphs if about.prose else text.clean_line)(kept[name])[: about.most]
         return Text(**kept)
 
     def facts(self) -> dict[str, canonical.Value]:

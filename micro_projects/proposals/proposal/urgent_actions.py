@@ -12,21 +12,21 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.queries import history
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.disclosure.periods.queries import gains_days
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.actions import add_version, give_number, new_row
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take, who_decides
+from micro_projects.proposals.proposal.moving import transition_proposal, who_decides
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ORDERED = N_(
     "《%(title)s》等不到投票，街道按应急立项，编号%(code)s，从应急预备金里最多花%(estimate)s。"
@@ -55,11 +55,11 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     proposal.copied_from_id = matter
     give_number(proposal, cycle, queries.next_number(cycle.id), now)
     add_version(proposal, words, author, now)
-    take(proposal, "urge", by=by, at=now, matter=matter)
+    transition_proposal(proposal, "urge", by=by, at=now, matter=matter)
     notifications.send(calls("panel_members", "place", cycle.place_id), notifications.URGENT, proposal, now)
     notifications.send([author], notifications.CARRIED, proposal, now)
-    sentence = say(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
-    what = {"kind": words.kind, "location": words.location, "wish": said(words.wish)}
+    sentence = build_message(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
+    what = {"kind": words.kind, "location": words.location, "wish": mark_user_text(words.wish)}
     facts = {"proposal": proposal.code, "estimate": words.estimate.fen, **what}
     post_notice(by, "E8", cycle.subject, [proposal.ref], sentence, now, facts=facts)
     return proposal
@@ -67,7 +67,7 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
 
 def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
     """Whether its notice is over and no objection is open; also where its gate cannot open, for want of money."""
-    notice, listed = found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
+    notice, listed = require_found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
     past_gate = (notice.gate_unconfirmed_at or now) <= now
     over = listed.released_at is not None or (past_gate and not gains_days(notice, now))
     return over and not notices.open_objections(proposal.id, "E8")
@@ -76,9 +76,9 @@ def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
 def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None:
     """An objection to E8 was upheld: no project comes of it, whatever the council has said. Once is enough."""
     if proposal.state == "urgent":
-        take(proposal, "stop", by=by, at=now, notice=notice_code)
+        transition_proposal(proposal, "stop", by=by, at=now, notice=notice_code)
     elif proposal.state != "withdrawn" and all(e.act != "proposal.stop" for e in history(proposal.ref)):
-        journal.write(by, "proposal.stop", proposal.ref, now, notice=notice_code)
+        journal.write_audit_entry(by, "proposal.stop", proposal.ref, now, notice=notice_code)
         calls.emit("proposal_moved", "proposal", proposal, "stop", now)
 
 
@@ -88,7 +88,7 @@ def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None
         who_decides(proposal, now),
         notifications.RATIFIED if carried else notifications.NOT_RATIFIED,
     )
-    take(proposal, "ratify" if carried else "not_ratify", by=by, at=now, **by_office)
+    transition_proposal(proposal, "ratify" if carried else "not_ratify", by=by, at=now, **by_office)
     notifications.send(
         [proposal.author_id], notifications.BY_OFFICE[told] if by_office else told, proposal, now
     )

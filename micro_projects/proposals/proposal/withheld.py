@@ -31,12 +31,12 @@ from micro_projects.proposals.proposal.text_fields import SAID, Text
 OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
 
 
-def told_text(version: ProposalVersion) -> Text:
+def redact_version(version: ProposalVersion) -> Text:
     """A version as a page shows it."""
-    return told_texts([version])[0]
+    return redact_versions([version])[0]
 
 
-def told_texts(versions: Sequence[ProposalVersion]) -> list[Text]:
+def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
     """The same for several."""
     return [without(one.words, gone) for one, gone in zip(versions, gone_of(versions), strict=True)]
 

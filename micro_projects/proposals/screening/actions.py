@@ -16,7 +16,12 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import disclosure_actions, notifications, queries, rules
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
-from micro_projects.proposals.proposal.moving import require_author, require_no_interest, take, who_decides
+from micro_projects.proposals.proposal.moving import (
+    require_author,
+    require_no_interest,
+    transition_proposal,
+    who_decides,
+)
 from micro_projects.web.access import permit
 
 
@@ -28,7 +33,7 @@ def prepare_screening(by: Actor, proposal: Proposal, ground: str | None, note: s
     row = queries.screening(proposal.id) or _new(proposal)
     row.prepared_by, row.prepared_ground, row.prepared_note = by.id, ground or None, note
     db.session.flush()
-    journal.write(by, "proposal.prepare_screening", proposal.ref, now, ground=ground or None)
+    journal.write_audit_entry(by, "proposal.prepare_screening", proposal.ref, now, ground=ground or None)
 
 
 def screen(
@@ -46,7 +51,7 @@ def screen(
     row.decided_by, row.decided_at, row.passed = by.id, now, passed
     row.ground, row.reason = (None if passed else ground), reason
     db.session.flush()
-    take(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
+    transition_proposal(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
     told = notifications.SCREENED_IN if passed else notifications.SCREENED_OUT
     notifications.send([proposal.author_id], told, proposal, now)
     if not passed:
@@ -73,7 +78,7 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
     require(words.strip(), rules.REASON_NEEDED)
     db.session.add(ScreeningAppeal(proposal_id=proposal.id, text=words, at=now))
     db.session.flush()
-    journal.write(by, "proposal.appeal", proposal.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "proposal.appeal", proposal.ref, now, on_behalf_of=behalf)
     due = places.due_after(now, queries.cycle_of(proposal).pack.appeal_council_days)
     notifications.send([proposal.author_id], notifications.APPEALED, proposal, now, until=due)
     conveners = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
@@ -89,10 +94,10 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
     row.readmitted, row.decided_at = carried, now
     db.session.flush()
     if not carried:
-        journal.write(by, "proposal.not_readmit", proposal.ref, now, **who_decides(proposal, now))
+        journal.write_audit_entry(by, "proposal.not_readmit", proposal.ref, now, **who_decides(proposal, now))
         notifications.send([proposal.author_id], notifications.NOT_READMITTED, proposal, now)
         return
-    take(proposal, "readmit", by=by, at=now, **who_decides(proposal, now))
+    transition_proposal(proposal, "readmit", by=by, at=now, **who_decides(proposal, now))
     notifications.send([proposal.author_id], notifications.READMITTED, proposal, now)
     if queries.first_notice(proposal.cycle_id, "D1") is not None:
         disclosure_actions.supplement(by, "D1", proposal, now, why="readmitted")

@@ -14,7 +14,7 @@ from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 LATE = N_(
     "逾期公开：提案%(code)s《%(title)s》对初审的申诉应在%(until)s前由居民议事会决定，尚未决定；"
@@ -29,7 +29,7 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
     """The convener is told that the council must soon have met about it. The clock."""
     permit(by, "proposal.remind_appeal", proposal.place_id, proposal.path)
     _require_open(proposal)
-    journal.write(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
+    journal.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
     told = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
     notifications.send(told, notifications.APPEAL_WAITS, proposal, now, until=until)
 
@@ -39,7 +39,9 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
     _require_open(proposal)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
-    journal.write(by, "proposal.overdue", proposal.ref, now, step="appeal", until=until.isoformat())
+    journal.write_audit_entry(
+        by, "proposal.overdue", proposal.ref, now, step="appeal", until=until.isoformat()
+    )
     passed_on = bool(due_queries.with_office([proposal.id]))
     words, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
     offices = ("moderator", "officer", "district") if passed_on else ("moderator", "officer")
@@ -48,7 +50,7 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
     disclose_about(
         proposal,
         "proposal.overdue",
-        say(words, code=proposal.code, title=proposal.title, until=until),
+        build_message(words, code=proposal.code, title=proposal.title, until=until),
         at=now,
         facts={"proposal": proposal.code, "step": "appeal", "until": until.isoformat(), "held_by": holder},
     )

@@ -35,10 +35,10 @@ from micro_projects.proposals.proposal import (
 )
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS
 from micro_projects.proposals.proposal.models import Decision, Proposal
-from micro_projects.proposals.proposal.moving import require_no_interest, take, who_decides
+from micro_projects.proposals.proposal.moving import require_no_interest, transition_proposal, who_decides
 from micro_projects.proposals.screening.actions import require_turn
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 APPROVED = N_("提案%(code)s《%(title)s》审定立项，金额%(estimate)s，会议文号%(number)s。")
 REFUSED = N_(
@@ -75,7 +75,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     _require_sound(by, proposal, ruling)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
-    take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
+    transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     approved, refused, ask = (
         (notifications.APPROVED, notifications.REFUSED, notifications.ASK_COMES)
         if by.holds(frozenset({"officer"}), proposal.path)
@@ -105,9 +105,9 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
         if not in_time and proposal in page_queries.refused(proposal.place_id):
             making_up.require_none_owed(proposal.state_since, _first_given(proposal), now)
         require(in_time, rules.ASK_OVER)
-        take(proposal, "ask_district", by=by, at=now, **by_office)
+        transition_proposal(proposal, "ask_district", by=by, at=now, **by_office)
     else:
-        journal.write(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
+        journal.write_audit_entry(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
     told = notifications.DISTRICT_ASKED if carried else notifications.DISTRICT_NOT_ASKED
     notifications.send(
         [proposal.author_id], notifications.BY_OFFICE[told] if by_office else told, proposal, now
@@ -147,7 +147,7 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     _require_sound(by, proposal, ruling)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
-    take(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
+    transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     told = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
     notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
     event = "proposal_approved" if ruling.approved else "proposal_refused"
@@ -164,14 +164,14 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(not due_queries.asking_with_office([proposal.id]), WRONG_STATE)
     undecided = proposal in page_queries.refused(proposal.place_id)
     if undecided and (later := making_up.later_end(proposal.state_since, _first_given(proposal), now)):
-        journal.write(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
+        journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
         told = [proposal.author_id, *_conveners(proposal, now)]
         notifications.send(told, notifications.ASK_LONGER, proposal, now, until=later)
         return
-    take(proposal, "lapse", by=by, at=now)
+    transition_proposal(proposal, "lapse", by=by, at=now)
     notifications.send([proposal.author_id], notifications.REFUSED_FINALLY, proposal, now)
     calls.emit("proposal_refused", "proposal", proposal, by, now)
-    sentence = say(ASK_LAPSED, code=proposal.code, title=proposal.title)
+    sentence = build_message(ASK_LAPSED, code=proposal.code, title=proposal.title)
     _disclose("proposal.refused_finally", sentence, proposal, now, {})
 
 

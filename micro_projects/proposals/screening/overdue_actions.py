@@ -12,7 +12,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 STEPS = {"screening": N_("初审"), "approval": N_("审定"), "ask_district": N_("提请区里复议")}
 OVERDUE = {
@@ -31,14 +31,14 @@ OVERDUE = {
 def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now: datetime) -> None:
     """Disclose that a step is overdue with whom, and tell those who may act now."""
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
-    journal.write(by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat())
+    journal.write_audit_entry(by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat())
     holders = people.holders(proposal.path, now, ("officer", "district"))
     told = [h.person_id for h in holders]
     notifications.send(told, notifications.OVERDUE, proposal, now, step=STEPS[what])
     disclose_about(
         proposal,
         "proposal.overdue",
-        say(OVERDUE[what], code=proposal.code, title=proposal.title, until=until),
+        build_message(OVERDUE[what], code=proposal.code, title=proposal.title, until=until),
         at=now,
         facts={"proposal": proposal.code, "step": what, "until": until.isoformat(), "held_by": "officer"},
     )

@@ -19,12 +19,12 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import between
-from micro_projects.web.i18n.locale import binding
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -43,12 +43,12 @@ def prepare(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        screening_actions.prepare_screening(me(), proposal, form.ground.data, form.note.data, at)
+        screening_actions.prepare_screening(get_actor(), proposal, form.ground.data, form.note.data, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _screening_page(code, form, ScreenForm(formdata=None), lines(refused)),
+        lambda refused: _screening_page(code, form, ScreenForm(formdata=None), format_refusal_lines(refused)),
         address(code),
     )
 
@@ -62,31 +62,33 @@ def screen(code: str) -> Any:
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
         passed = form.passed.data == "yes"
-        screening_actions.screen(me(), proposal, passed, form.ground.data, form.reason.data, at)
+        screening_actions.screen(get_actor(), proposal, passed, form.ground.data, form.reason.data, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _screening_page(code, PrepareForm(formdata=None), form, lines(refused)),
+        lambda refused: _screening_page(
+            code, PrepareForm(formdata=None), form, format_refusal_lines(refused)
+        ),
         address(code),
         within=publish,
     )
 
 
 def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(code, judge_id=me().id)
+    sheet = page_queries.load_proposal_page(code, judge_id=get_actor().id)
     p, aside = sheet.proposal, sheet.stands_aside
-    require(may(me(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
-    prepares = may(me(), "proposal.prepare_screening", p.place_id, p.path)
+    require(may(get_actor(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
+    prepares = may(get_actor(), "proposal.prepare_screening", p.place_id, p.path)
     require(prepares or not aside, rules.OWN_INTEREST)
-    shows(p.version)
+    record_version(p.version)
     return render_template(
         "proposals/screening.html",
         sheet=sheet,
         p=p,
         text=sheet.version,
         preparing=preparing if prepares else None,
-        deciding=deciding if may(me(), "proposal.screen", p.place_id, p.path) and not aside else None,
+        deciding=deciding if may(get_actor(), "proposal.screen", p.place_id, p.path) and not aside else None,
         until=showing.deadline(sheet),
         extra=list(extra),
         **WORDS,
@@ -111,10 +113,14 @@ def decide(code: str) -> Any:
 
     def do(at: datetime) -> None:
         kept = _keep(form, proposal, at)
-        take(me(), proposal, _ruling(form, kept), at)
+        take(get_actor(), proposal, _ruling(form, kept), at)
 
     return handle_form(
-        form, do, lambda refused: _decision_page(code, form, lines(refused)), address(code), within=publish
+        form,
+        do,
+        lambda refused: _decision_page(code, form, format_refusal_lines(refused)),
+        address(code),
+        within=publish,
     )
 
 
@@ -133,18 +139,18 @@ def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
     prepared = form.document.prepared
     if prepared is None:
         return None
-    with binding():
+    with force_chinese():
         alt = _("提案%(code)s的会议决定", code=proposal.code)
     where = proposal.ref, proposal.place_id, proposal.path
-    return file_actions.keep(me(), prepared, *where, alt, at, public=False).id
+    return file_actions.attach_file(get_actor(), prepared, *where, alt, at, public=False).id
 
 
 def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
-    sheet = page_queries.sheet(code)
+    sheet = page_queries.load_proposal_page(code)
     p = sheet.proposal
     act_name = "proposal.decide_finally" if p.state == "reconsidering" else "proposal.decide"
-    require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
-    require_no_interest(me(), p)
+    require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)
+    require_no_interest(get_actor(), p)
     return render_template(
         "proposals/decision.html",
         sheet=sheet,

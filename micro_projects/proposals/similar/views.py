@@ -12,13 +12,13 @@ from typing import Any
 from flask import current_app, render_template, request
 
 from micro_projects.community.places import queries as places
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 
 A_MINUTE, MOST = 60.0, 40
 """So often one person may ask in a minute; typing asks once a pause."""
@@ -31,9 +31,9 @@ LEAST_TYPED = 2
 @allow("proposal.read_draft")
 def similar(place: str) -> Any:
     """The proposals like ``q`` (a title) and ``problem``; ``but`` is the draft being written."""
-    community, who = places.place(place), me()
-    title = line(request.args.get("q", "")[: similar_rules.MOST_TYPED])
-    problem = prose(request.args.get("problem", "")[: similar_rules.MOST_TYPED])
+    community, who = places.place(place), get_actor()
+    title = clean_line(request.args.get("q", "")[: similar_rules.MOST_TYPED])
+    problem = clean_paragraphs(request.args.get("problem", "")[: similar_rules.MOST_TYPED])
     if who.person_id is None or not _slowly(who.person_id):
         return "", 429
     found: list[similar_showing.Line] = []

@@ -28,4 +28,6 @@ def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
         seconded = version_queries.first_seconded(proposal.id).words
         require(rules.only_typing(seconded, words), rules.MORE_THAN_TYPING, most=rules.MOST)
     add_version(proposal, words, proposal.author_id, now)
-    journal.write(by, "proposal.correct", proposal.ref, now, on_behalf_of=behalf, version=proposal.version)
+    journal.write_audit_entry(
+        by, "proposal.correct", proposal.ref, now, on_behalf_of=behalf, version=proposal.version
+    )

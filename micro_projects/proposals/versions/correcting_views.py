@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import render_template, url_for
 
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -15,18 +15,18 @@ from micro_projects.proposals.proposal.forms import WordsForm, fill_from
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.proposals.versions import actions, rules
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
 @bp.get("/proposals/<code>/correct")
 @allow("proposal.correct")
 def correcting(code: str) -> Any:
     """The text as it stands, to be put right."""
-    sheet, form = page_queries.sheet(code), WordsForm(formdata=None)
-    fill_from(form, queries.text_of(found(sheet.version, proposal_rules.NO_PROPOSAL)))
+    sheet, form = page_queries.load_proposal_page(code), WordsForm(formdata=None)
+    fill_from(form, queries.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
     return _page(form, code)
 
 
@@ -41,7 +41,7 @@ def correct(code: str) -> Any:
     def do(at: datetime) -> None:
         proposal = queries.by_code(code)
         require_unchanged(proposal.version)
-        actions.correct(me(), proposal, form.words(), at)
+        actions.correct(get_actor(), proposal, form.words(), at)
 
     return handle_form(
         None,
@@ -52,15 +52,15 @@ def correct(code: str) -> Any:
 
 
 def _page(form: WordsForm, code: str, refused: Refused | None = None) -> str:
-    sheet = page_queries.sheet(code)
-    require_author(me(), sheet.proposal)
+    sheet = page_queries.load_proposal_page(code)
+    require_author(get_actor(), sheet.proposal)
     require(sheet.proposal.state in rules.STATES or (refused and sheet.version), rules.TOO_LATE)
-    shows(sheet.proposal.version)
+    record_version(sheet.proposal.version)
     return render_template(
         "proposals/correct.html",
         sheet=sheet,
         p=sheet.proposal,
         form=form,
         most=rules.MOST,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )

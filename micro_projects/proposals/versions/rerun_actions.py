@@ -11,7 +11,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
+from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.web.access import permit
 
 STATES = ("screened_in", "deliberating")
@@ -38,8 +38,8 @@ def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(owed and proposal.state in STATES and queries.rerun_until(owed[-1]) <= now, NOT_OWED)
     since = owed[-1].at
     if later := making_up.later_end(since, places.due_after(since, rules.RERUN_DAYS), now):
-        journal.write(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
+        journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
         notifications.send([proposal.author_id], LONGER, proposal, now, due=later)
         return
-    take(proposal, "expire", by=by, at=now)
+    transition_proposal(proposal, "expire", by=by, at=now)
     notifications.send([proposal.author_id], EXPIRED, proposal, now)

@@ -9,7 +9,7 @@ from flask import render_template, request
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, rules
-from micro_projects.proposals.proposal.withheld import told_texts
+from micro_projects.proposals.proposal.withheld import redact_versions
 from micro_projects.proposals.versions import queries as version_queries
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
@@ -19,13 +19,13 @@ from micro_projects.web.access import allow
 @allow("proposal.read")
 def versions(code: str) -> Any:
     """Every version; ``old`` and ``new`` are the two compared, without them the newest and the one before."""
-    sheet = page_queries.sheet(code)
+    sheet = page_queries.load_proposal_page(code)
     lines = version_queries.of(sheet.proposal.id)
     require(bool(lines), rules.NO_PROPOSAL)
     new = _asked("new", len(lines), len(lines))
     old = _asked("old", max(1, new - 1), len(lines))
     first, second = sorted((old, new))
-    texts = told_texts([lines[n - 1].version for n in (first, second)])
+    texts = redact_versions([lines[n - 1].version for n in (first, second)])
     return render_template(
         "proposals/versions.html",
         sheet=sheet,

@@ -13,7 +13,7 @@ from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import Refusal, found, require
+from micro_projects.kernel.refusal import Refusal, require, require_found
 from micro_projects.supervision.audits import disclosing, notifications, queries, rules
 from micro_projects.supervision.audits.machine import AUDIT
 from micro_projects.supervision.audits.models import Audit, AuditResponse
@@ -54,7 +54,7 @@ def open_audit(
     )
     db.session.add(audit)
     db.session.flush()
-    journal.write(by, "audit.open", audit.ref, now)
+    journal.write_audit_entry(by, "audit.open", audit.ref, now)
     disclosing.opened(audit, place, now)
     notifications.to_audited(audit, notifications.OPENED, now, by=by, ends=audit.ends_at)
     return audit
@@ -74,7 +74,7 @@ def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
     later = midnight(ends, ZONE, 1)
     require(later > audit.ends_at, rules.ONLY_LONGER)
     audit.ends_at = later
-    journal.write(by, "audit.extend", audit.ref, now, ends=later.isoformat())
+    journal.write_audit_entry(by, "audit.extend", audit.ref, now, ends=later.isoformat())
     disclosing.extended(audit, now)
 
 
@@ -88,7 +88,7 @@ def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
     audit.draft = draft
     audit.hear_until = places.due_after(now, rules.HEARING_DAYS)
     audit.reminded_at = None
-    journal.move(audit, AUDIT, "hear", by=by, at=now)
+    journal.apply_transition(audit, AUDIT, "hear", by=by, at=now)
     notifications.to_audited(audit, notifications.HEAR, now, by=by, until=audit.hear_until)
 
 
@@ -96,13 +96,13 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
     """Take the draft back to look further; who was asked to answer is told."""
     permit(by, "audit.resume", audit.place_id, audit.path)
     require_independent(by, audit.path)
-    journal.move(audit, AUDIT, "resume", by=by, at=now)
+    journal.apply_transition(audit, AUDIT, "resume", by=by, at=now)
     notifications.to_audited(audit, notifications.RESUMED, now, by=by)
 
 
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     """Somebody audited answers to the draft."""
-    office = found(queries.heard_as(by, audit), NOT_ALLOWED)
+    office = require_found(queries.heard_as(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
     over = rules.heard(0, audit.hear_until, now)
@@ -111,7 +111,7 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
     db.session.flush()
-    journal.write(by, "audit.respond", audit.ref, now)
+    journal.write_audit_entry(by, "audit.respond", audit.ref, now)
     notifications.to_auditors(audit, notifications.RESPONDED, now)
 
 
@@ -127,7 +127,7 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     elif not said:
         _require_time_over(audit, rules.STILL_HEARING, now)
     audit.report, audit.reported_at = text, now
-    journal.move(audit, AUDIT, "report", by=by, at=now)
+    journal.apply_transition(audit, AUDIT, "report", by=by, at=now)
     disclosing.reported(audit, said, now)
     notifications.to_audited(audit, notifications.REPORTED, now, by=by)
 
@@ -149,7 +149,7 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
     permit(by, "audit.end", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(reason.strip(), rules.SAYS_NOTHING)
-    journal.move(audit, AUDIT, "end", by=by, at=now)
+    journal.apply_transition(audit, AUDIT, "end", by=by, at=now)
     disclosing.ended(audit, reason, now)
     notifications.to_audited(audit, notifications.ENDED, now, by=by)
 
@@ -159,7 +159,7 @@ def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
     permit(by, "audit.remind", audit.place_id, audit.path)
     if later := _later_end(audit, now):
         audit.hear_until = later
-        journal.write(by, "audit.extend_hearing", audit.ref, now, until=later.isoformat())
+        journal.write_audit_entry(by, "audit.extend_hearing", audit.ref, now, until=later.isoformat())
         notifications.to_audited(audit, notifications.LONGER, now, by=by, until=later)
         return
     audit.reminded_at = now

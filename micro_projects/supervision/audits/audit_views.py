@@ -10,7 +10,7 @@ from flask import render_template, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.periods import making_up
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.audits import (
     actions,
     follow_up_actions,
@@ -28,11 +28,11 @@ from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING
 from micro_projects.supervision.oversight.rules import SEVERITIES
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import ZONE, named
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.formatting import ZONE, get_place_name
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -60,12 +60,14 @@ def new() -> Any:
 
 
 def _open_form() -> forms.Open:
-    below = queries.places_below(desk_reading.audited(me()))
-    return forms.Open(places=list(places.choices(below, named).items()))
+    below = queries.places_below(desk_reading.audited(get_actor()))
+    return forms.Open(places=list(places.choices(below, get_place_name).items()))
 
 
 def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) -> Any:
-    return render_template("supervision/audits/new.html", form=form, extra=lines(refused)), status
+    return render_template(
+        "supervision/audits/new.html", form=form, extra=format_refusal_lines(refused)
+    ), status
 
 
 @bp.post("/audits/new")
@@ -76,7 +78,7 @@ def open_audit() -> Any:
     return handle_form(
         form,
         lambda at: actions.open_audit(
-            me(),
+            get_actor(),
             places.place(form.place.data),
             form.title.data,
             form.questions.data,
@@ -118,7 +120,7 @@ KINDS = {
 
 
 def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
-    who = me_or_none()
+    who = get_actor_or_none()
     audits_it = queries.audits(who, one)
     heard = one.state == "hearing" and who is not None and queries.heard_as(who, one) is not None
     names = OWN_FORMS[one.state] if audits_it else ()
@@ -129,7 +131,7 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
     found_here = queries.findings(one.id)
     papers = queries.papers(one.id) if audits_it or one.report else []
     if heard or audits_it:
-        shows(one.draft or "")
+        record_version(one.draft or "")
     page = render_template(
         "supervision/audits/audit.html",
         audit=one,
@@ -160,7 +162,7 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
         finding_states=FINDING_STATES,
         finding_tones=FINDING_TONES,
         severities=SEVERITIES,
-        extras={_name(form): lines(refused)},
+        extras={_name(form): format_refusal_lines(refused)},
         offers=_offers(one) if "sample" in names else [],
         today=now().astimezone(ZONE).date(),
         now=now(),
@@ -218,7 +220,7 @@ def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> A
 def extend(code: str) -> Any:
     """More time."""
     form = forms.Extend()
-    return _done(code, form, lambda one, at: actions.extend(me(), one, form.ends.data, at))
+    return _done(code, form, lambda one, at: actions.extend(get_actor(), one, form.ends.data, at))
 
 
 @bp.post("/audits/<code>/samples")
@@ -228,10 +230,12 @@ def draw(code: str) -> Any:
     form, one = forms.Sample(), queries.audit(code)
     return handle_form(
         form,
-        lambda at, things: sample_actions.sample(me(), one, form.what.data, form.size.data, at, things),
+        lambda at, things: sample_actions.sample(
+            get_actor(), one, form.what.data, form.size.data, at, things
+        ),
         lambda refused: _page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
-        ahead=lambda: sample_actions.population(me(), one, form.what.data),
+        ahead=lambda: sample_actions.population(get_actor(), one, form.what.data),
     )
 
 
@@ -240,14 +244,14 @@ def draw(code: str) -> Any:
 def hear(code: str) -> Any:
     """Send the draft to be heard."""
     form = forms.Hear()
-    return _done(code, form, lambda one, at: actions.hear(me(), one, form.draft.data, at))
+    return _done(code, form, lambda one, at: actions.hear(get_actor(), one, form.draft.data, at))
 
 
 @bp.post("/audits/<code>/resume")
 @allow("audit.resume")
 def resume(code: str) -> Any:
     """Take the draft back."""
-    return _of_draft(code, None, lambda one, at: actions.resume(me(), one, at))
+    return _of_draft(code, None, lambda one, at: actions.resume(get_actor(), one, at))
 
 
 @bp.post("/audits/<code>/respond")
@@ -255,7 +259,7 @@ def resume(code: str) -> Any:
 def respond(code: str) -> Any:
     """Answer to the draft."""
     form = forms.Respond()
-    return _of_draft(code, form, lambda one, at: actions.respond(me(), one, form.text.data, at))
+    return _of_draft(code, form, lambda one, at: actions.respond(get_actor(), one, form.text.data, at))
 
 
 @bp.post("/audits/<code>/report")
@@ -263,7 +267,7 @@ def respond(code: str) -> Any:
 def report(code: str) -> Any:
     """Disclose the report."""
     form = forms.Report()
-    return _of_draft(code, form, lambda one, at: actions.report(me(), one, form.report.data, at))
+    return _of_draft(code, form, lambda one, at: actions.report(get_actor(), one, form.report.data, at))
 
 
 @bp.post("/audits/<code>/end")
@@ -271,7 +275,7 @@ def report(code: str) -> Any:
 def end(code: str) -> Any:
     """Give it up."""
     form = forms.End()
-    return _done(code, form, lambda one, at: actions.end(me(), one, form.reason.data, at))
+    return _done(code, form, lambda one, at: actions.end(get_actor(), one, form.reason.data, at))
 
 
 @bp.post("/audits/<code>/follow-ups/<finding>")
@@ -281,7 +285,9 @@ def set_follow_up(code: str, finding: str) -> Any:
     form = forms.SetFollowUp()
 
     def work(one: Audit, at: datetime) -> None:
-        follow_up_actions.set_follow_up(me(), one, queries.finding_of(one.id, finding), form.due.data, at)
+        follow_up_actions.set_follow_up(
+            get_actor(), one, queries.finding_of(one.id, finding), form.due.data, at
+        )
 
     return _done(code, form, work)
 
@@ -295,7 +301,7 @@ def look(code: str, look: int) -> Any:
     def work(one: Audit, at: datetime) -> None:
         row = next((f for f in queries.follow_ups(one.id) if f.id == look), None)
         follow_up_actions.follow_up(
-            me(), one, found(row, rules.NO_FINDING), form.outcome.data, form.text.data, at
+            get_actor(), one, require_found(row, rules.NO_FINDING), form.outcome.data, form.text.data, at
         )
 
     return _done(code, form, work)

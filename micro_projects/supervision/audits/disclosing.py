@@ -14,7 +14,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits import queries
 from micro_projects.supervision.audits.models import Audit, AuditSample
 from micro_projects.supervision.oversight.models import Finding
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPENED = N_("审计%(code)s“%(title)s”开始：审计%(place)s从%(since)s到%(until)s的办理情况，%(ends)s前结束。")
 EXTENDED = N_("审计%(code)s延长到%(ends)s。")
@@ -30,7 +30,7 @@ RELAPSED = N_("审计%(code)s对发现事项%(finding)s做了后续检查：问�
 
 def opened(audit: Audit, place: Place, now: datetime) -> None:
     """Scope and term."""
-    words = say(
+    words = build_message(
         OPENED,
         code=audit.code,
         title=audit.title,
@@ -55,13 +55,13 @@ def _commitment(audit: Audit) -> str | None:
 
 def extended(audit: Audit, now: datetime) -> None:
     """A longer term."""
-    words = say(EXTENDED, code=audit.code, ends=audit.ends_at)
+    words = build_message(EXTENDED, code=audit.code, ends=audit.ends_at)
     _disclose(audit, "audit.extended", words, now, {"ends_at": audit.ends_at.isoformat()})
 
 
 def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
     """How much was drawn of how many, and what binds it."""
-    words = say(
+    words = build_message(
         SAMPLED, code=audit.code, number=sample.number, population=sample.population, size=sample.size
     )
     facts = {
@@ -84,7 +84,7 @@ def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
     seen = {known[key] for key in outcomes}
     exceptions = {known[key] for key, outcome in outcomes.items() if outcome == "exception"}
     unmasked = queries.unmaskings(audit.id)
-    words = say(
+    words = build_message(
         REPORTED,
         code=audit.code,
         title=audit.title,
@@ -130,13 +130,13 @@ def _samples(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
 def ended(audit: Audit, reason: str, now: datetime) -> None:
     """Given up, and how often masks were lifted all the same."""
     unmasked = queries.unmaskings(audit.id)
-    words = say(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
+    words = build_message(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
     _disclose(audit, "audit.ended", words, now, {"unmasked": unmasked}, {"reason": reason})
 
 
 def followed_up(audit: Audit, finding: Finding, outcome: str, text: str, now: datetime) -> None:
     """What the further look saw."""
-    words = say(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
+    words = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
     facts = {"finding": finding.code, "outcome": outcome}
     _disclose(audit, "audit.followed_up", words, now, facts, {"words": text})
 

@@ -49,7 +49,7 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "audit.set_follow_up", finding.ref, now, due=due.isoformat())
+    journal.write_audit_entry(by, "audit.set_follow_up", finding.ref, now, due=due.isoformat())
     return row
 
 
@@ -63,7 +63,7 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
     look.outcome, look.text, look.done_by, look.done_at = outcome, text, by.id, now
     db.session.flush()
     finding = db.session.get_one(Finding, look.finding_id)
-    journal.write(by, "audit.follow_up", finding.ref, now, outcome=outcome)
+    journal.write_audit_entry(by, "audit.follow_up", finding.ref, now, outcome=outcome)
     disclosing.followed_up(audit, finding, outcome, text, now)
 
 

@@ -15,17 +15,24 @@ from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.population_queries import POPULATIONS
 from micro_projects.web.converters import LARGEST
-from micro_projects.web.forms import Form, at_most, capitals, chosen, public, required
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    capitals,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 class Open(Form):
     """Scope and term, public before anything is looked at."""
 
-    place = SelectField(_l("审计对象"), [chosen()], choices=[])
+    place = SelectField(_l("审计对象"), [require_choice()], choices=[])
     title = StringField(_l("审计名称"), [required(), at_most(80)])
     questions = TextAreaField(
         _l("要回答的问题"),
-        [required(), at_most(3000), public],
+        [required(), at_most(3000), reject_personal_numbers],
         description=_l("例如：合同有没有拆分？付款前节点是否都核实过？会公开。"),
     )
     since = DateField(_l("从哪天"), [required(_l("请填写日期。"))], description=_l("看这一天起发生的事。"))
@@ -52,7 +59,7 @@ class Sample(Form):
 
     what = RadioField(
         _l("抽样类别"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(key, _l(of.name)) for key, of in POPULATIONS.items()],
     )
     size = IntegerField(
@@ -74,7 +81,9 @@ class ItemPaper(Paper):
     """A working paper about a drawn item."""
 
     outcome = RadioField(
-        _l("结论"), [chosen()], choices=[SelectChoice(key, _l(word)) for key, word in rules.OUTCOMES.items()]
+        _l("结论"),
+        [require_choice()],
+        choices=[SelectChoice(key, _l(word)) for key, word in rules.OUTCOMES.items()],
     )
 
 
@@ -92,7 +101,9 @@ class Respond(Form):
     """What those audited say to it."""
 
     text = TextAreaField(
-        _l("书面意见"), [required(), at_most(10_000), public], description=_l("随报告全文公开。")
+        _l("书面意见"),
+        [required(), at_most(10_000), reject_personal_numbers],
+        description=_l("随报告全文公开。"),
     )
 
 
@@ -100,14 +111,18 @@ class Report(Form):
     """The report."""
 
     report = TextAreaField(
-        _l("审计报告"), [required(), at_most(30_000), public], description=_l("全文公开，公开后不能改。")
+        _l("审计报告"),
+        [required(), at_most(30_000), reject_personal_numbers],
+        description=_l("全文公开，公开后不能改。"),
     )
 
 
 class End(Form):
     """Why an audit ends without a report."""
 
-    reason = TextAreaField(_l("终止原因"), [required(), at_most(1000), public], description=_l("会公开。"))
+    reason = TextAreaField(
+        _l("终止原因"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
+    )
 
 
 class SetFollowUp(Form):
@@ -121,10 +136,12 @@ class Look(Form):
 
     outcome = RadioField(
         _l("后续检查的结果"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(key, _l(word)) for key, word in rules.KEPT.items()],
     )
-    text = TextAreaField(_l("看到的情况"), [required(), at_most(3000), public], description=_l("会公开。"))
+    text = TextAreaField(
+        _l("看到的情况"), [required(), at_most(3000), reject_personal_numbers], description=_l("会公开。")
+    )
 
 
 class Filter(Form):

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.db.indexes import index_where
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.supervision.audits.flags.unmask_models import Unmasking
 from micro_projects.supervision.audits.machine import AUDIT
@@ -165,13 +165,13 @@ class FollowUp(Base):
     done_at: Mapped[datetime | None]
 
 
-only_steps("audit", AUDIT)
+enforce_transitions("audit", AUDIT)
 for table in ("audit", "audit_follow_up"):
     never_deleted(table)
 for table in ("audit_response", "audit_sample", "audit_item", "audit_paper", "audit_finding"):
     append_only(table)
 # What an audit looks at is said before it looks; its term is only ever made longer.
-guard(
+add_check_trigger(
     "audit_fixed",
     "audit",
     when="UPDATE",
@@ -183,7 +183,7 @@ guard(
     ),
 )
 # Nobody looks behind a mask outside the term of an audit of that very place.
-guard(
+add_check_trigger(
     "unmasking_in_term",
     "unmasking",
     when="INSERT",
@@ -193,7 +193,7 @@ guard(
         "AND substr(NEW.path, 1, length(s.path)) = s.path)"
     ),
 )
-guard(
+add_check_trigger(
     "audit_follow_up_once",
     "audit_follow_up",
     when="UPDATE",
@@ -201,7 +201,7 @@ guard(
 )
 # A sample is drawn, and a paper written, only while the audit runs.
 for _table in ("audit_sample", "audit_paper"):
-    guard(
+    add_check_trigger(
         f"{_table}_open",
         _table,
         when="INSERT",

@@ -5,14 +5,14 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import actor, holders
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits import queries
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("审计%(code)s已开始，到%(ends)s为止；范围和要回答的问题见公开页。")
 HEAR = N_("审计%(code)s的报告草稿征求您的意见，请在%(until)s前书面答复；意见全文随报告公开。")
@@ -28,14 +28,14 @@ LOOK = N_("审计%(code)s有一条发现事项到了后续检查的日期。")
 def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: Any) -> None:
     """To the officers and workers of the place, and of those above and below it."""
     people = queries.audited(audit, now.astimezone(ZONE).date()) - {by.person_id}
-    send(people, say(msgid, code=audit.code, **facts), url(audit), now)
+    send_notification(people, build_message(msgid, code=audit.code, **facts), url(audit), now)
 
 
 def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
     """To whoever audits there now and does not handle the place: nobody else can take the next step."""
     auditors = {h.person_id for h in holders(audit.path, now, ("auditor",))}
     people = {one for one in auditors if queries.audits(actor(one, now), audit)}
-    send(people, say(msgid, code=audit.code), url(audit), now)
+    send_notification(people, build_message(msgid, code=audit.code), url(audit), now)
 
 
 def url(audit: Audit) -> str:

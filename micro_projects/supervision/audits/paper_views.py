@@ -7,16 +7,16 @@ from typing import Any
 from flask import render_template, request, url_for
 
 from micro_projects.community.files import queries as files
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.audits import forms, queries, rules, sample_actions
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/audits/<code>/papers/new")
@@ -27,7 +27,7 @@ def paper(code: str) -> Any:
 
 
 def _item() -> tuple[int, int] | None:
-    sample, rank = (whole(request.args.get(name, "")) for name in ("sample", "rank"))
+    sample, rank = (parse_integer(request.args.get(name, "")) for name in ("sample", "rank"))
     return (sample, rank) if sample is not None and rank is not None else None
 
 
@@ -36,10 +36,10 @@ def _paper_form() -> forms.Paper:
 
 
 def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
-    found(one if queries.audits(me(), one) else None, rules.NOT_IN_SCOPE)
+    require_found(one if queries.audits(get_actor(), one) else None, rules.NOT_IN_SCOPE)
     asked = _item()
     drawn = [i for i in queries.items(one.id, asked[0]) if i.rank == asked[1]] if asked else []
-    item = found(drawn[0] if drawn else None, rules.NO_SAMPLE) if asked else None
+    item = require_found(drawn[0] if drawn else None, rules.NO_SAMPLE) if asked else None
     if item and request.method != "POST":
         form.title.data = item.title if item.title == item.code else f"{item.code} {item.title}"
     earlier = [p for p in queries.papers(one.id) if asked and (p.sample, p.rank) == asked]
@@ -50,7 +50,7 @@ def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str
         item=item,
         earlier=earlier,
         rules=rules,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -63,7 +63,7 @@ def write_paper(code: str) -> Any:
     return handle_form(
         form,
         lambda at: sample_actions.write_paper(
-            me(),
+            get_actor(),
             one,
             form.title.data,
             form.text.data,
@@ -74,7 +74,7 @@ def write_paper(code: str) -> Any:
         ),
         lambda refused: _paper(queries.audit(code), form, refused),
         url_for("audits.audit", code=code, _anchor="papers"),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -83,15 +83,15 @@ def write_paper(code: str) -> Any:
 def papers(code: str) -> Any:
     """All working papers in order, for printing: not public."""
     one = queries.audit(code)
-    found(one if queries.audits(me(), one) else None, rules.NOT_IN_SCOPE)
+    require_found(one if queries.audits(get_actor(), one) else None, rules.NOT_IN_SCOPE)
     written = queries.papers(one.id)
     return render_template(
         "supervision/audits/papers.html",
         audit=one,
         papers=written,
         attached=files.by_ids(paper.file_id for paper in written),
-        reader=me().id,
-        in_term=queries.covering(me(), one.path, now()) is not None,
+        reader=get_actor().id,
+        in_term=queries.covering(get_actor(), one.path, now()) is not None,
         items=queries.items(one.id),
         rules=rules,
     )

@@ -17,7 +17,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import overlapping, within
 from micro_projects.supervision.audits.models import (
@@ -38,7 +38,7 @@ RUNNING = ("open", "hearing")
 def audit(code: str) -> Audit:
     """The audit of that code; refused (404) when there is none."""
     query = select(Audit).join(SubjectRow, SubjectRow.id == Audit.id)
-    return found(
+    return require_found(
         db.session.scalar(query.where(SubjectRow.kind == "audit", SubjectRow.code == code)), rules.NO_AUDIT
     )
 
@@ -128,7 +128,7 @@ def samples(audit_id: int) -> Sequence[AuditSample]:
 
 def sample(audit_id: int, number: int) -> AuditSample:
     """One of them; refused (404) when there is none."""
-    return found(db.session.get(AuditSample, (audit_id, number)), rules.NO_SAMPLE)
+    return require_found(db.session.get(AuditSample, (audit_id, number)), rules.NO_SAMPLE)
 
 
 def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
@@ -199,7 +199,7 @@ def finding_of(audit_id: int, code: str) -> Finding:
         .join(SubjectRow, SubjectRow.id == Finding.id)
         .where(AuditFinding.audit_id == audit_id, SubjectRow.code == code)
     )
-    return found(db.session.scalar(query), rules.NO_FINDING)
+    return require_found(db.session.scalar(query), rules.NO_FINDING)
 
 
 def follow_ups(audit_id: int) -> Sequence[FollowUp]:

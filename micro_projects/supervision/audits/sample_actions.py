@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from datetime import datetime
 
-from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import current_log, root
 from micro_projects.extensions import db
@@ -77,7 +77,7 @@ def sample(
         )
         for rank, code in enumerate(chosen, 1)
     )
-    journal.write(by, "audit.sample", audit.ref, now, number=number, what=what, size=size)
+    journal.write_audit_entry(by, "audit.sample", audit.ref, now, number=number, what=what, size=size)
     disclosing.sampled(audit, row, now)
     return row
 
@@ -104,7 +104,7 @@ def write_paper(
     written = queries.papers(audit.id)
     earlier = [p.number for p in written if item is not None and (p.sample, p.rank) == item]
     file = (
-        keep(by, document, audit.ref, audit.place_id, audit.path, title, now, public=False)
+        attach_file(by, document, audit.ref, audit.place_id, audit.path, title, now, public=False)
         if document
         else None
     )
@@ -123,5 +123,5 @@ def write_paper(
     )
     db.session.add(paper)
     db.session.flush()
-    journal.write(by, "audit.write_paper", audit.ref, now, number=paper.number)
+    journal.write_audit_entry(by, "audit.write_paper", audit.ref, now, number=paper.number)
     return paper

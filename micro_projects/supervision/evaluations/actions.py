@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.roll import seen
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
@@ -29,7 +29,7 @@ from micro_projects.supervision.evaluations.models import EvaluationAsked, Evalu
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 ASKED = N_(
     "项目%(code)s“%(title)s”第%(number)d次居民评价开始：公开抽签请了%(asked)d位居民回答；名册内的其他居民也可以回答，另外统计。"
@@ -53,7 +53,7 @@ class Frozen(NamedTuple):
 
 def frozen(project: Project) -> Frozen:
     """Slow for a large roll, so better before the act."""
-    since, there = seen.last(), queries.population(project, pack_of(project).evaluation_asked)
+    since, there = seen.get_last_audit_id(), queries.population(project, pack_of(project).evaluation_asked)
     return Frozen(since, Population.of(there.people), there.grids)
 
 
@@ -81,15 +81,19 @@ def prepare_draw(
 def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> None:
     """The day has come and nobody entered the lottery's number: the page says whom it waits for."""
     permit(by, "evaluation.await_number", project.place_id, project.path)
-    waiting.begin(project, "draw_evaluation", "worker", now, due=places.due_after(now, 2), ref_id=draw.number)
-    journal.write(by, "evaluation.await_number", project.ref, now, number=draw.number)
+    waiting.open_task(
+        project, "draw_evaluation", "worker", now, due=places.due_after(now, 2), ref_id=draw.number
+    )
+    journal.write_audit_entry(by, "evaluation.await_number", project.ref, now, number=draw.number)
 
 
 def drawn(lot: Lot, now: datetime) -> None:
     """The number was entered: nothing waits for it any more. The clock asks when the day comes."""
     draw = queries.draw_of(lot.id)
     if draw is not None:
-        waiting.meet(db.session.get_one(Project, draw.project_id), "draw_evaluation", now, draw.number)
+        waiting.complete_task(
+            db.session.get_one(Project, draw.project_id), "draw_evaluation", now, draw.number
+        )
 
 
 def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> Evaluation:
@@ -108,14 +112,14 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     db.session.add(made)
     db.session.flush()
     _ask(made, chosen)
-    journal.write(by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen))
+    journal.write_audit_entry(by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen))
     known = {"code": project.code, "title": project.title, "number": draw.number}
-    told = say(notifications.DRAWN, title=project.title, at=made.closes_at)
-    send([one.person_id for one in chosen], told, notifications.answering(project), now)
+    told = build_message(notifications.DRAWN, title=project.title, at=made.closes_at)
+    send_notification([one.person_id for one in chosen], told, notifications.answering(project), now)
     disclose_about(
         project,
         "evaluation.asked",
-        say(ASKED, **known, asked=len(chosen)),
+        build_message(ASKED, **known, asked=len(chosen)),
         at=now,
         facts={
             "drawn": [one.code for one in chosen],
@@ -145,7 +149,7 @@ def _first(draw: EvaluationDraw, place_id: int, most: int) -> tuple[list[queries
 def _ask(made: Evaluation, chosen: list[queries.Drawn]) -> None:
     slips: set[str] = set()
     while len(slips) < len(chosen):
-        slips.add(base32.drawn(rules.SLIP))
+        slips.add(base32.generate_code(rules.SLIP))
     db.session.add_all(
         EvaluationAsked(
             evaluation_id=made.id,
@@ -166,10 +170,10 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
     """Once, in the middle of the time, those who were drawn and are silent."""
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
-    told = say(notifications.REMINDED, title=project.title, at=made.closes_at)
+    told = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
     silent = [one.person_id for one in queries.silent(made.id)]
-    send(silent, told, notifications.answering(project), now)
-    journal.write(by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent))
+    send_notification(silent, told, notifications.answering(project), now)
+    journal.write_audit_entry(by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent))
 
 
 def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
@@ -181,7 +185,9 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     made.closed_at = now
     db.session.flush()
     good = made.solved is True and not findings
-    journal.write(by, "evaluation.close", project.ref, now, number=made.number, answers=made.answers)
+    journal.write_audit_entry(
+        by, "evaluation.close", project.ref, now, number=made.number, answers=made.answers
+    )
     closing.evaluated(project, made.number, good, by, now)
     facts = {
         **_figures(made),
@@ -227,6 +233,6 @@ def result(project: Project, made: Evaluation) -> Sentence:
     """What it came to, in one sentence."""
     known = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
     if made.yes is None or not made.answers:
-        return say(RESULT_FEW, **known, answers=made.answers or 0)
+        return build_message(RESULT_FEW, **known, answers=made.answers or 0)
     low, high = rules.of_ten(made.yes, made.answers)
-    return say(RESULT, **known, answers=made.answers, yes=made.yes, low=low, high=high)
+    return build_message(RESULT, **known, answers=made.answers, yes=made.yes, low=low, high=high)

@@ -10,20 +10,20 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.models import RollEntry
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.parties import require_apart
+from micro_projects.execution.project.parties import require_no_conflict_of_interest
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.proposal import queries as residents
 from micro_projects.supervision.evaluations import notifications, queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationAnswer, EvaluationAsked, EvaluationMark
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CALL_AGAIN = timedelta(hours=3)
 """Nobody is called twice within it."""
@@ -47,10 +47,10 @@ def answer(by: Actor, project: Project, said: Said, now: datetime) -> None:
 def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> None:
     """A worker enters a paper slip by its number, or what a resident says at the counter."""
     permit(by, "evaluation.record", project.place_id, project.path)
-    require_apart(by, project)
-    made, slip = _open(project, now), base32.plain(who)
-    if base32.is_whole(slip, rules.SLIP):
-        drawn = found(queries.by_slip(made.id, slip), rules.NOT_DRAWN)
+    require_no_conflict_of_interest(by, project)
+    made, slip = _open(project, now), base32.normalize_code(who)
+    if base32.is_valid_code(slip, rules.SLIP):
+        drawn = require_found(queries.by_slip(made.id, slip), rules.NOT_DRAWN)
         _write(by, project, made, drawn.entry_id, said, "paper", now)
     else:
         entry = residents.entry_typed(who, project.place_id)
@@ -60,18 +60,20 @@ def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> 
 def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: datetime) -> None:
     """Paper slips with names on them were made: journalled, as whatever shows names."""
     permit(by, "evaluation.record", project.place_id, project.path)
-    require_apart(by, project)
-    journal.write(by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips)
+    require_no_conflict_of_interest(by, project)
+    journal.write_audit_entry(by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips)
 
 
 def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
     """Show a worker the telephone number of the next resident to call; that it was shown is journalled."""
     permit(by, "evaluation.record", project.place_id, project.path)
-    require_apart(by, project)
+    require_no_conflict_of_interest(by, project)
     made = _open(project, now)
-    asked = found(queries.next_to_call(made.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
+    asked = require_found(queries.next_to_call(made.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
     asked.caller_id, asked.called_at = by.id, now
-    journal.write(by, "evaluation.show_phone", project.ref, now, number=made.number, rank=asked.rank)
+    journal.write_audit_entry(
+        by, "evaluation.show_phone", project.ref, now, number=made.number, rank=asked.rank
+    )
     return asked
 
 
@@ -83,11 +85,11 @@ def note_call(
     `rank`: whom the worker's page showed; refused when they were given somebody else since.
     """
     permit(by, "evaluation.record", project.place_id, project.path)
-    require_apart(by, project)
+    require_no_conflict_of_interest(by, project)
     made = _open(project, now)
     shown = db.session.get(EvaluationAsked, (made.id, rank)) if rank else None
     require(shown is None or not queries.has_answered(made.id, shown.entry_id), rules.ANSWERED)
-    asked = found(queries.being_called(made.id, by.id, now - CALL_AGAIN), rules.NOT_YOUR_CALL)
+    asked = require_found(queries.being_called(made.id, by.id, now - CALL_AGAIN), rules.NOT_YOUR_CALL)
     require(rank in (None, asked.rank), rules.OTHER_CALL)
     asked.caller_id = None
     if outcome == "answered":
@@ -99,14 +101,14 @@ def note_call(
         asked.declined_at = now
     else:
         asked.calls += 1
-    journal.write(
+    journal.write_audit_entry(
         by, "evaluation.note_call", project.ref, now, number=made.number, rank=asked.rank, outcome=outcome
     )
 
 
 def _open(project: Project, now: datetime) -> Evaluation:
     """The evaluation that takes answers; refused when there is none."""
-    made = found(queries.newest(project.id), rules.NOT_ASKING)
+    made = require_found(queries.newest(project.id), rules.NOT_ASKING)
     require(made.closed_at is None and now < made.closes_at, rules.OVER, at=made.closes_at)
     return made
 
@@ -141,9 +143,9 @@ def _write(
     )
     db.session.flush()
     person = db.session.get_one(RollEntry, entry_id).person_id if helped else None
-    journal.write(
+    journal.write_audit_entry(
         by, "evaluation.answer", project.ref, now, on_behalf_of=person, number=made.number, channel=channel
     )
     if helped:
-        told = say(notifications.WRITTEN_DOWN, title=project.title)
-        send([person], told, f"/projects/{project.code}/evaluation", now, at_once=True)
+        told = build_message(notifications.WRITTEN_DOWN, title=project.title)
+        send_notification([person], told, f"/projects/{project.code}/evaluation", now, at_once=True)

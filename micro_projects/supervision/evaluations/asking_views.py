@@ -13,29 +13,29 @@ from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.parties import require_apart
+from micro_projects.execution.project.parties import require_no_conflict_of_interest
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.supervision.evaluations import answer_actions, printing, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import CALL_AGAIN
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer, Written
-from micro_projects.voting.ballots.pages import unkept
+from micro_projects.voting.ballots.pages import build_uncached_response
 from micro_projects.voting.codes.printing import sent
 from micro_projects.web.access import allow, permit
-from micro_projects.web.context import me, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def _mine(code: str) -> tuple[Project, Evaluation]:
     """The project and its newest evaluation, for who helps there; refused for others."""
     project = projects.project(code)
-    permit(me(), "evaluation.record", project.place_id, project.path)
-    require_apart(me(), project)
-    return project, found(queries.newest(project.id), rules.NOT_ASKING)
+    permit(get_actor(), "evaluation.record", project.place_id, project.path)
+    require_no_conflict_of_interest(get_actor(), project)
+    return project, require_found(queries.newest(project.id), rules.NOT_ASKING)
 
 
 @bp.get("/projects/<code>/evaluation/asked")
@@ -57,7 +57,7 @@ def _listed(project: Project, made: Evaluation, refused: Refused | None) -> Any:
         lines=queries.lines(made.id),
         channels=rules.CHANNELS,
         open=made.closed_at is None and now() < made.closes_at,
-        refused=lines(refused),
+        refused=format_refusal_lines(refused),
     )
     return page, refused.refusal.status if refused else 200
 
@@ -69,7 +69,7 @@ def next_call(code: str) -> Any:
     project = projects.project(code)
     return handle_form(
         None,
-        lambda at: answer_actions.give_call(me(), project, at),
+        lambda at: answer_actions.give_call(get_actor(), project, at),
         lambda refused: _asked(code, refused),
         url_for("evaluations.call", code=code),
     )
@@ -84,7 +84,7 @@ def call(code: str) -> Any:
 
 def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
     project, made = _mine(code)
-    one = queries.being_called(made.id, me().id, now() - CALL_AGAIN)
+    one = queries.being_called(made.id, get_actor().id, now() - CALL_AGAIN)
     if one is None:
         return _listed(project, made, refused)
     if _shown_rank() not in (None, one.rank):  # what was ticked is somebody else's
@@ -97,14 +97,14 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
         name=db.session.get_one(Person, person).public_name,
         phone=people.secret(person, "phone"),
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
-    return unkept(page, refused.refusal.status if refused else 200)
+    return build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
 def _shown_rank() -> int | None:
     """Whom the page showed whose form came."""
-    return whole(request.form.get("rank", ""))
+    return parse_integer(request.form.get("rank", ""))
 
 
 @bp.post("/projects/<code>/evaluation/call/note")
@@ -116,12 +116,12 @@ def note_call(code: str) -> Any:
 
     def note(at: datetime) -> None:
         came, said = ("answered", form.said()) if spoke else (outcome, None)
-        answer_actions.note_call(me(), project, came, said, at, rank=_shown_rank())
+        answer_actions.note_call(get_actor(), project, came, said, at, rank=_shown_rank())
 
     def next_call(_: None) -> str:
         try:
-            with act() as at:
-                answer_actions.give_call(me(), project, at)
+            with begin_write() as at:
+                answer_actions.give_call(get_actor(), project, at)
         except Refused:  # that was the last one
             return url_for("evaluations.asked", code=code)
         return url_for("evaluations.call", code=code)
@@ -138,8 +138,8 @@ def slips(code: str) -> Any:
     try:
         require(to, rules.NOTHING_TO_PRINT)
         file = printing.slips(project, made, to, now())
-        with act() as at:
-            answer_actions.print_slips(me(), project, made, len(to), at)
+        with begin_write() as at:
+            answer_actions.print_slips(get_actor(), project, made, len(to), at)
     except Refused as refused:
         return _asked(code, refused)
     return sent(file, f"{code}-evaluation-{made.number}")
@@ -159,7 +159,7 @@ def enter(code: str) -> Any:
     project, form = projects.project(code), Written()
     return handle_form(
         form,
-        lambda at: answer_actions.record(me(), project, form.who.data, form.said(), at),
+        lambda at: answer_actions.record(get_actor(), project, form.who.data, form.said(), at),
         lambda refused: _enter(code, form, refused),
         url_for("evaluations.entering", code=code, entered=1),
     )
@@ -172,7 +172,7 @@ def _enter(code: str, form: Written, refused: Refused | None = None) -> str:
         project=project,
         made=made,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         entered=request.method != "POST" and "entered" in request.args,
         counts=queries.heard(made.id),
         open=made.closed_at is None and now() < made.closes_at,

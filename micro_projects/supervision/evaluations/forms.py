@@ -8,7 +8,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.supervision.evaluations.answer_actions import Said
 from micro_projects.supervision.evaluations.rules import MARKS
-from micro_projects.web.forms import Form, at_most, chosen, narrow, required
+from micro_projects.web.forms import Form, at_most, require_choice, required, to_half_width
 
 
 class Answer(Form):
@@ -16,12 +16,12 @@ class Answer(Form):
 
     solved = RadioField(
         _l("问题解决了吗？"),
-        [chosen(_l("请先选这一题。"))],
+        [require_choice(_l("请先选这一题。"))],
         choices=[SelectChoice("yes", _l("解决了")), SelectChoice("no", _l("没有解决"))],
     )
     satisfaction = RadioField(
         _l("您满意吗？"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(str(mark), _l(word)) for mark, word in MARKS.items()],
     )
 
@@ -37,7 +37,7 @@ class Written(Answer):
         _l("回答人"),
         [required(), at_most(80)],
         description=_l("问卷右上角的编号；没有问卷的，填居民的证件号码、手机号或名册编号。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -84,7 +84,7 @@ for table in ("evaluation_draw", "evaluation_mark", "evaluation_answer"):
     append_only(table)
 never_deleted("evaluation_asked")
 # Only the lot says who is asked.
-guard(
+add_check_trigger(
     "evaluation_asked_drawn",
     "evaluation_asked",
     when="INSERT",
@@ -96,7 +96,7 @@ guard(
         "AND p.rank >= NEW.rank AND NEW.rank <= e.asked)"
     ),
 )
-guard(
+add_check_trigger(
     "evaluation_asked_fixed",
     "evaluation_asked",
     when="UPDATE",
@@ -107,7 +107,7 @@ _ASKED = (
     "AND q.entry_id = NEW.entry_id)"
 )
 # In time, and drawn or not as the lot says: nobody joins the drawn figure by themselves.
-guard(
+add_check_trigger(
     "evaluation_mark_in_time",
     "evaluation_mark",
     when="INSERT",
@@ -116,7 +116,7 @@ guard(
         "AND (e.closed_at IS NOT NULL OR NEW.at >= e.closes_at OR NEW.at < e.opens_at))"
     ),
 )
-guard(
+add_check_trigger(
     "evaluation_mark_drawn",
     "evaluation_mark",
     when="INSERT",
@@ -132,7 +132,7 @@ def _how_many(table: str) -> str:
 
 
 # No answer without somebody who answered.
-guard(
+add_check_trigger(
     "evaluation_answer_marked",
     "evaluation_answer",
     when="INSERT",

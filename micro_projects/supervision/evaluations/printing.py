@@ -14,9 +14,9 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations.queries import Line
 from micro_projects.supervision.evaluations.rules import MARKS
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.render import typeset
 
@@ -24,7 +24,7 @@ from micro_projects.web.pdf.render import typeset
 def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime) -> bytes:
     """The PDF of these residents' slips."""
     names = people.secrets([one.person_id for one in to], "name")
-    with binding():
+    with force_chinese():
         data = {
             **documents.frame(
                 _("居民评价问卷"), db.session.get_one(Place, project.place_id).name, project.code
@@ -44,5 +44,5 @@ def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime)
                 for one in to
             ],
         }
-    with seat():
+    with acquire_slot():
         return typeset("evaluation_slips", data, dated=now)

@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, Select, case, exists, func, or_, select
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.evaluation_models import Evaluation
@@ -126,7 +126,7 @@ def draw_of(lot_id: int) -> EvaluationDraw | None:
 
 def entries_like(entry_id: int) -> Select[int]:
     """All entries of whose entry it is: who is taken off a roll and put back has another, and is the same person."""
-    this, every = another(RollEntry, "this"), another(RollEntry, "every")
+    this, every = get_alias(RollEntry, "this"), get_alias(RollEntry, "every")
     return select(every.id).join(this, this.person_id == every.person_id).where(this.id == entry_id)
 
 
@@ -207,9 +207,9 @@ def silent(evaluation_id: int) -> list[Line]:
 def is_silent() -> ColumnElement[bool]:
     """Of somebody asked: they have neither answered nor said that they do not want to, and are still on the roll."""
     mark, then, today = (
-        another(EvaluationMark, "mark"),
-        another(RollEntry, "drawn"),
-        another(RollEntry, "listed"),
+        get_alias(EvaluationMark, "mark"),
+        get_alias(RollEntry, "drawn"),
+        get_alias(RollEntry, "listed"),
     )
     answered = exists().where(
         mark.evaluation_id == EvaluationAsked.evaluation_id, mark.entry_id == EvaluationAsked.entry_id

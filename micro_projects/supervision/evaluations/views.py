@@ -7,9 +7,9 @@ from typing import Any
 from flask import render_template, url_for
 
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.asked_queries import standing_aside
+from micro_projects.execution.project.asked_queries import list_recused_people
 from micro_projects.execution.project.models import Project
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.evaluations import (
     answer_actions,
     queries,
@@ -19,8 +19,8 @@ from micro_projects.supervision.evaluations import (
 from micro_projects.supervision.evaluations.blueprint import bp
 from micro_projects.supervision.evaluations.forms import Answer
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -28,7 +28,7 @@ from micro_projects.web.form_handling import handle_form
 @allow("evaluation.read")
 def evaluation(code: str) -> Any:
     """Who was asked, how many answered, what that says of all."""
-    project, by = projects.project(code), me_or_none()
+    project, by = projects.project(code), get_actor_or_none()
     courses = queries.courses(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
     mine = queries.mine(courses[0], by.id, entry) if by and entry and courses else None
@@ -38,7 +38,7 @@ def evaluation(code: str) -> Any:
         courses=[showing.course(one, now()) for one in courses],
         mine=mine,
         helps=may(by, "evaluation.record", project.place_id, project.path)
-        and me().id not in standing_aside(project.id),
+        and get_actor().id not in list_recused_people(project.id),
     )
 
 
@@ -56,21 +56,21 @@ def answer(code: str) -> Any:
     project, form = projects.project(code), Answer()
     return handle_form(
         form,
-        lambda at: answer_actions.answer(me(), project, form.said(), at),
+        lambda at: answer_actions.answer(get_actor(), project, form.said(), at),
         lambda refused: _questions(project, form, refused),
         url_for("evaluations.evaluation", code=code),
     )
 
 
 def _questions(project: Project, form: Answer, refused: Refused | None = None) -> str:
-    made = found(queries.newest(project.id), rules.NOT_ASKING)
-    entry = me().roll_entry(project.place_id)
+    made = require_found(queries.newest(project.id), rules.NOT_ASKING)
+    entry = get_actor().roll_entry(project.place_id)
     return render_template(
         "supervision/evaluations/evaluate.html",
         project=project,
         asked=made,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         open=made.closed_at is None and now() < made.closes_at,
         answered=entry is not None and queries.has_answered(made.id, entry),
     )

@@ -20,13 +20,13 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
-from micro_projects.proposals.proposal.withheld import told_text
+from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.supervision.library import queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Measure
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 LEARNED = N_("项目%(code)s“%(title)s”的经验：%(lesson)s")
 
@@ -95,11 +95,11 @@ def write_lesson(by: Actor, project: Project, lesson: str, measure: Measure | No
     row.lesson = lesson
     row.what, row.unit, row.quantity = measure or ("", "", None)
     db.session.flush()
-    journal.write(by, "library.write_lesson", project.ref, now)
+    journal.write_audit_entry(by, "library.write_lesson", project.ref, now)
     facts: dict[str, object] = {"lesson": lesson, "project": project.code}
     if measure:
         facts |= {"quantity": quantity(measure.quantity), "unit": measure.unit, "what": measure.what}
-    words = say(LEARNED, code=project.code, title=project.title, lesson=lesson)
+    words = build_message(LEARNED, code=project.code, title=project.title, lesson=lesson)
     disclose_about(project, "library.lesson", words, at=now, facts=facts)
 
 
@@ -107,12 +107,12 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     """Begin a draft with a past project's words and what it really cost; where and for whom stays to be said."""
     permit(by, "library.copy", cycle.place_id, cycle.path)
     source = queries.source(past.project_id)
-    text = told_text(source.text) if source.text else None
+    text = redact_version(source.text) if source.text else None
     problem, wish = (or_blank(text.problem), or_blank(text.wish)) if text else ("", "")
     cost = min(past.spent, cycle.pack.cap(past.kind))
     words = Text(past.title, problem, wish, "", "", past.kind, cost)
     made = proposal_actions.draft(by, cycle, words, now)
     made.copied_from_id = past.project_id
     db.session.flush()
-    journal.write(by, "library.copy", Subject("project", past.project_id), now, proposal=made.id)
+    journal.write_audit_entry(by, "library.copy", Subject("project", past.project_id), now, proposal=made.id)
     return made

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Integer, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.payments.advance_models import AdvanceOwed
@@ -114,4 +114,4 @@ _ACCOUNT = (
     "AND s.paid + s.retention + s.owed = NEW.cost)"
 )
 for _when in ("INSERT", "UPDATE"):
-    guard(f"past_project_cost_{_when.lower()}", "past_project", when=_when, sqlite_if=_ACCOUNT)
+    add_check_trigger(f"past_project_cost_{_when.lower()}", "past_project", when=_when, sqlite_if=_ACCOUNT)

@@ -23,7 +23,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel import desk
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
@@ -55,7 +55,7 @@ def past(code: str) -> Listed:
     """One of them; refused (404) when there is none."""
     query = _listed().where(SubjectRow.kind == "project", SubjectRow.code == code)
     query = query.options(undefer(PastProject.any_withheld))
-    return Listed(*found(db.session.execute(query).first(), rules.NOT_LISTED))
+    return Listed(*require_found(db.session.execute(query).first(), rules.NOT_LISTED))
 
 
 def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[Listed]:

@@ -12,9 +12,9 @@ from micro_projects.cycles.pack import KINDS
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
-from micro_projects.kernel.refusal import Refused, found
-from micro_projects.kernel.text import line, prose
-from micro_projects.proposals.proposal.withheld import told_text
+from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.kernel.text import clean_line, clean_paragraphs
+from micro_projects.proposals.proposal.withheld import redact_version
 from micro_projects.proposals.similar.rules import MOST_TYPED
 from micro_projects.supervision.evaluations.showing import VERDICTS
 from micro_projects.supervision.library import actions, queries, rules
@@ -24,20 +24,20 @@ from micro_projects.supervision.library.guiding import price_guidance
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import named
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.formatting import get_place_name
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/library")
 @allow("library.read")
 def search(words: str = "") -> Any:
     """Past projects: those like what was typed, or the newest."""
-    words, kind = line(request.args.get("q", "")[:MOST_TYPED]), request.args.get("kind", "")
+    words, kind = clean_line(request.args.get("q", "")[:MOST_TYPED]), request.args.get("kind", "")
     kind, there = kind if kind in KINDS else "", {p.code: p for p in places.communities()}
     place = there.get(request.args.get("place", ""))
     rows, more = queries.search(words, kind, place.id if place else None) if words else [], ""
@@ -57,7 +57,7 @@ def search(words: str = "") -> Any:
         kind=kind,
         kinds=KINDS,
         place=place,
-        places=places.choices(list(there.values()), named),
+        places=places.choices(list(there.values()), get_place_name),
         next_url=more,
         quantity=quantity,
         each=rules.each,
@@ -73,15 +73,15 @@ def past(code: str) -> Any:
 
 
 def _past(code: str, refused: Refused | None = None) -> Any:
-    one, by = queries.past(code), me_or_none()
+    one, by = queries.past(code), get_actor_or_none()
     text = queries.source(one.past.project_id).text if one.past.any_withheld else None
     page = render_template(
         "supervision/library/past.html",
         past=one.past,
-        wish=told_text(text).wish if text else one.past.wish,
+        wish=redact_version(text).wish if text else one.past.wish,
         code=code,
         place=one.place,
-        whole=page_queries.whole(code),
+        whole=page_queries.load_project_page(code),
         kinds=KINDS,
         verdicts=VERDICTS,
         quantity=quantity(one.past.quantity) if one.past.quantity else "",
@@ -89,7 +89,7 @@ def _past(code: str, refused: Refused | None = None) -> Any:
         writes=may(by, "library.write_lesson", one.past.place_id, one.past.path),
         signed_in=by is not None,
         copies=by is not None and bool(by.rolls),
-        refused=lines(refused),
+        refused=format_refusal_lines(refused),
     )
     return page, refused.refusal.status if refused else 200
 
@@ -107,10 +107,14 @@ def lesson(code: str) -> Any:
 
 def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
     one = queries.past(code)
-    permit(me(), "library.write_lesson", one.past.place_id, one.past.path)
-    shows(_written(one.past))
+    permit(get_actor(), "library.write_lesson", one.past.place_id, one.past.path)
+    record_version(_written(one.past))
     return render_template(
-        "supervision/library/lesson.html", past=one.past, code=code, form=form, extra=lines(refused)
+        "supervision/library/lesson.html",
+        past=one.past,
+        code=code,
+        form=form,
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -126,7 +130,7 @@ def write_lesson(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(_written(queries.past(code).past))
-        actions.write_lesson(me(), projects.project(code), form.lesson.data, form.measure(), at)
+        actions.write_lesson(get_actor(), projects.project(code), form.lesson.data, form.measure(), at)
 
     return handle_form(
         form,
@@ -141,15 +145,15 @@ def write_lesson(code: str) -> Any:
 @allow("library.copy")
 def copy(code: str) -> Any:
     """A draft in one's own community that begins with these words and this price."""
-    row, by = queries.past(code).past, me()
+    row, by = queries.past(code).past, get_actor()
     return handle_form(
         None,
         lambda at: actions.copy(
-            by, row, found(queries.cycle_for(by.rolls[0].place_id, at), rules.NO_CYCLE), at
+            by, row, require_found(queries.cycle_for(by.rolls[0].place_id, at), rules.NO_CYCLE), at
         ),
         lambda refused: _past(code, refused),
         lambda made: url_for("proposals.edit", code=made.code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -160,7 +164,9 @@ def costs(place: str) -> Any:
     title, wish = (request.args.get(name, "")[:MOST_TYPED] for name in ("title", "wish"))
     kind = request.args.get("kind", "")
     community = places.place(place)
-    told = price_guidance(community.path, line(title), prose(wish), kind if kind in KINDS else "")
+    told = price_guidance(
+        community.path, clean_line(title), clean_paragraphs(wish), kind if kind in KINDS else ""
+    )
     answer = current_app.make_response(str(told) if title.strip() else "")
     answer.headers["Cache-Control"] = "private, no-store"
     return answer

@@ -10,7 +10,7 @@ from sqlalchemy import Executable, ScalarSelect, and_, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.expressions import in_or_below
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project.asked_queries import has_interest
@@ -95,7 +95,7 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
 
 def _seats_of(person_id: int) -> ScalarSelect[int]:
     """On how many open projects somebody serves."""
-    seat, its = another(Supervisor, "seat"), another(Project, "its")
+    seat, its = get_alias(Supervisor, "seat"), get_alias(Project, "its")
     query = select(func.count()).select_from(seat).join(its, its.id == seat.project_id)
     query = query.where(
         seat.person_id == person_id, seat.state == "serving", its.state.not_in(PROJECT.finals)

@@ -20,7 +20,7 @@ from wtforms.validators import NumberRange, Optional, Regexp
 
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.supervision.oversight import rules
-from micro_projects.web.forms import Form, at_most, chosen, public, required
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers, require_choice, required
 
 
 class Consent(Form):
@@ -37,7 +37,7 @@ class PrepareLot(Form):
 
     number_source = StringField(
         _l("公开号码的来源"),
-        [required(), at_most(120), public],
+        [required(), at_most(120), reject_personal_numbers],
         description=_l(
             "写清楚到谁都能查到：例如“福利彩票3D第2026123期开奖号码”，或“3月20日议事会现场掷五次骰子”。"
         ),
@@ -55,7 +55,9 @@ class Visit(Form):
 
     visited_on = DateField(_l("查看日期"), [required(_l("请填写日期。"))])
     text = TextAreaField(
-        _l("看到的情况"), [at_most(3000), public], description=_l("有不符合的，写清楚在哪里、是什么样。")
+        _l("看到的情况"),
+        [at_most(3000), reject_personal_numbers],
+        description=_l("有不符合的，写清楚在哪里、是什么样。"),
     )
     photo1 = PhotoField(_l("照片一"))
     alt1 = AltField(_l("照片一说明"), of="photo1")
@@ -103,11 +105,11 @@ class Sent(Form):
 class Report(Form):
     """Three sentences at the end."""
 
-    looked = TextAreaField(_l("我看了什么"), [required(), at_most(300), public])
-    good = TextAreaField(_l("哪里好"), [required(), at_most(300), public])
+    looked = TextAreaField(_l("我看了什么"), [required(), at_most(300), reject_personal_numbers])
+    good = TextAreaField(_l("哪里好"), [required(), at_most(300), reject_personal_numbers])
     wrong = TextAreaField(
         _l("哪里不好"),
-        [required(), at_most(300), public],
+        [required(), at_most(300), reject_personal_numbers],
         description=_l("没有发现的，就写“没有发现不好的地方”。"),
     )
 
@@ -115,10 +117,10 @@ class Report(Form):
 class Raise(Form):
     """A finding."""
 
-    severity = RadioField(_l("严重程度"), [chosen()], choices=[])
+    severity = RadioField(_l("严重程度"), [require_choice()], choices=[])
     text = TextAreaField(
         _l("发现的问题"),
-        [required(), at_most(3000), public],
+        [required(), at_most(3000), reject_personal_numbers],
         description=_l("写清楚在哪里、什么时候、是什么样，希望怎样改。会公开，请不要写别人的姓名和电话。"),
     )
     photo = PhotoField(_l("照片"))
@@ -150,7 +152,7 @@ class Answer(Form):
 
     text = TextAreaField(
         _l("书面答复"),
-        [required(), at_most(3000), public],
+        [required(), at_most(3000), reject_personal_numbers],
         description=_l("说清楚查了什么、改了什么、什么时候改好。会公开。"),
     )
     photo = PhotoField(_l("改好后的照片"))
@@ -162,21 +164,25 @@ class Review(Form):
 
     outcome = RadioField(
         _l("复查结果"),
-        [chosen()],
+        [require_choice()],
         choices=[
             SelectChoice("close", _l("已经改好，了结")),
             SelectChoice("send_back", _l("还没有改好，退回再答复")),
         ],
     )
     text = TextAreaField(
-        _l("复查看到的情况"), [at_most(3000), public], description=_l("退回的，请写明还差什么。会公开。")
+        _l("复查看到的情况"),
+        [at_most(3000), reject_personal_numbers],
+        description=_l("退回的，请写明还差什么。会公开。"),
     )
 
 
 class Drop(Form):
     """Taking a finding back."""
 
-    text = TextAreaField(_l("撤回原因"), [required(), at_most(1000), public], description=_l("会公开。"))
+    text = TextAreaField(
+        _l("撤回原因"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
+    )
 
 
 def local(value: datetime, zone: Any) -> datetime:

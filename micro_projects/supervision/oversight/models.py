@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.extensions import Base
 from micro_projects.supervision.oversight.findings.models import (
@@ -96,11 +96,11 @@ class Supervisor(HasState, Base):
     reminded_at: Mapped[datetime | None]
 
 
-only_steps("supervisor", SEAT)
+enforce_transitions("supervisor", SEAT)
 for table in ("supervision", "supervision_consent", "supervisor"):
     never_deleted(table)
 append_only("supervision_candidate")
-guard(
+add_check_trigger(
     "supervisor_fixed",
     "supervisor",
     when="UPDATE",
@@ -110,7 +110,7 @@ guard(
     ),
 )
 # X2: everybody who is seated was in a drawn lot.
-guard(
+add_check_trigger(
     "supervisor_drawn",
     "supervisor",
     when="INSERT",
@@ -126,8 +126,8 @@ _OWN = (
     "OR EXISTS (SELECT 1 FROM award a JOIN contractor k ON k.id = a.contractor_id "
     "WHERE a.project_id = NEW.project_id AND a.cancelled_at IS NULL AND k.person_id = NEW.person_id)"
 )
-guard("supervisor_not_own", "supervisor", when="INSERT", sqlite_if=_OWN)
-guard(
+add_check_trigger("supervisor_not_own", "supervisor", when="INSERT", sqlite_if=_OWN)
+add_check_trigger(
     "supervisor_seat_not_own",
     "supervisor",
     when="UPDATE",
@@ -141,7 +141,7 @@ _OTHERS = (
 )
 _FINALS = ", ".join(f"'{state}'" for state in sorted(PROJECT.finals))
 _LOAD = "(SELECT c.load FROM supervision c WHERE c.project_id = NEW.project_id)"
-guard(
+add_check_trigger(
     "supervisor_load",
     "supervisor",
     when="UPDATE",

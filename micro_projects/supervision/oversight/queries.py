@@ -12,7 +12,7 @@ from sqlalchemy.orm import undefer
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
-from micro_projects.community.people.queries import above, in_force
+from micro_projects.community.people.queries import in_force, list_ancestor_paths
 from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.expressions import starts_with
@@ -22,7 +22,7 @@ from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import (
     Candidate,
@@ -44,7 +44,7 @@ PURPOSE = "supervisors"
 
 def supervision(project_id: int) -> Supervision:
     """A project's call; refused (404) while there is none."""
-    return found(db.session.get(Supervision, project_id), rules.NO_CALL)
+    return require_found(db.session.get(Supervision, project_id), rules.NO_CALL)
 
 
 def call_of(project_id: int) -> Supervision | None:
@@ -118,7 +118,7 @@ def busy(path: str, now: datetime) -> set[int]:
         .join(Place, Place.id == RoleHolding.place_id)
         .where(
             RoleHolding.role.in_(rules.NOT_FREE),
-            Place.path.in_(above(path)),
+            Place.path.in_(list_ancestor_paths(path)),
             in_force(now.astimezone(ZONE).date()),
         )
     )
@@ -189,7 +189,7 @@ def seat_of(project_id: int, person_id: int) -> Supervisor:
         Supervisor.person_id == person_id,
         Supervisor.state == "serving",
     )
-    return found(db.session.scalar(query), rules.NOT_SERVING)
+    return require_found(db.session.scalar(query), rules.NOT_SERVING)
 
 
 @unpacks_until("read_at")
@@ -327,7 +327,7 @@ def _visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executa
 def inspection(code: str) -> Inspection:
     """One visit; refused (404) when there is none."""
     query = select(Inspection).options(undefer(Inspection.told)).where(Inspection.code == code)
-    return found(db.session.scalar(query), rules.NO_INSPECTION)
+    return require_found(db.session.scalar(query), rules.NO_INSPECTION)
 
 
 def next_visit(project_id: int) -> int:

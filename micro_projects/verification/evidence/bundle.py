@@ -21,7 +21,7 @@ from micro_projects.verification.evidence import queries, reading
 from micro_projects.verification.evidence.queries import Head, Scope
 from micro_projects.verification.evidence.tree import Tree
 from micro_projects.verification.verifying import shipping
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.zipping import zipped
 
 VERSION = 1
@@ -39,7 +39,7 @@ def make(code: str, size: int | None = None) -> Iterator[bytes]:
 
 def stream(about: Scope, heads: list[Head]) -> Iterator[bytes]:
     """The archive, in pieces."""
-    with binding():
+    with force_chinese():
         yield from zipped(_listed(about, heads))
 
 

@@ -10,14 +10,14 @@ from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.actions import LEAVES
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.evidence.refusals import (
     BEFORE_REDACTION,
@@ -67,7 +67,7 @@ def scope(code: str) -> Scope:
         rows = db.session.execute(
             query.where(SubjectRow.code == code, SubjectRow.kind.in_(kinds)).order_by(SubjectRow.id)
         ).all()
-    row = found(rows[0] if rows else None, NO_SUCH)
+    row = require_found(rows[0] if rows else None, NO_SUCH)
     born = any(other[0] == "project" for other in rows)
     return Scope(code, row[1], row[2], row[3], None if slash else code, born)
 
@@ -100,7 +100,7 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     Four statements, two more for a log that ended unsigned; one that never had a head stands at size 0. Refused when
     nothing is signed, or nothing of the cycle, when no head of `size` was, or when a redaction came after it.
     """
-    every = another(LogCheckpoint, "every")
+    every = get_alias(LogCheckpoint, "every")
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
     inside = select(LogEntry.index).where(LogEntry.log_id == Log.id, within(about)).exists()
     query = (
@@ -115,7 +115,10 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     require(rows, NOT_SIGNED)
     if size is not None:
         log = rows[-1][0]
-        rows[-1] = (log, found(db.session.get(LogCheckpoint, (log.id, within_reach(size) or -1)), NO_SIZE))
+        rows[-1] = (
+            log,
+            require_found(db.session.get(LogCheckpoint, (log.id, within_reach(size) or -1)), NO_SIZE),
+        )
     log_id, redacted = _last_redaction()
     covered = (log_id, redacted) < (rows[-1][0].id, rows[-1][1].size)
     require(covered or size is not None, NOT_SIGNED)
@@ -206,7 +209,7 @@ def guests(about: Scope, head: Head) -> ColumnElement[bool]:
 
     From its minutes on: until then its agenda may grow, and what belongs under a head must not change.
     """
-    matter, minutes = another(SubjectRow, "matter"), another(LogEntry, "minutes")
+    matter, minutes = get_alias(SubjectRow, "matter"), get_alias(LogEntry, "minutes")
     sessions = select(AgendaItem.session_id).join(matter, matter.id == AgendaItem.subject_id)
     minuted = select(minutes.subject_id).where(
         minutes.subject_kind == "session",

@@ -12,7 +12,7 @@ from micro_projects.verification.evidence.blueprint import bp
 from micro_projects.verification.evidence.queries import Head, Scope
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import Seated
-from micro_projects.web.converters import whole
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.downloads import save_as
 
 
@@ -33,7 +33,7 @@ def of_cycle(place: str, year: int) -> Any:
 def _sent(code: str, name: str) -> Response:
     size = request.args.get("size")
     about = queries.scope(code)
-    heads = queries.heads(about, None if size is None else whole(size) or -1)
+    heads = queries.heads(about, None if size is None else parse_integer(size) or -1)
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
     pieces = Seated(_made(app, about, heads))
     answer = Response(pieces, mimetype="application/zip")

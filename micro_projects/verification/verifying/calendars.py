@@ -134,7 +134,7 @@ def _day(written: str) -> date:
 
 
 def _years(facts: dict[str, Any], key: str) -> list[int]:
-    years = shape.listed(facts, key)
+    years = shape.get_list(facts, key)
     if not all(isinstance(year, int) and not isinstance(year, bool) for year in years):
         raise shape.Malformed(key)
     return years

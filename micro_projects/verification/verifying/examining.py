@@ -27,9 +27,9 @@ from micro_projects.verification.verifying.checks.tally import tally
 from micro_projects.verification.verifying.loading import load
 from micro_projects.verification.verifying.progress import Progress
 from micro_projects.verification.verifying.reading.record import turn
-from micro_projects.verification.verifying.report import Line, Report
+from micro_projects.verification.verifying.report import Report, ReportLine
 
-CHECKS: tuple[tuple[str, Callable[[Case], Iterator[Line]]], ...] = (
+CHECKS: tuple[tuple[str, Callable[[Case], Iterator[ReportLine]]], ...] = (
     ("files", agreed),
     ("files", complete),
     ("root", proofs),

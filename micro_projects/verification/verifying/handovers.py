@@ -16,7 +16,7 @@ from micro_projects.verification.verifying import shape
 def listed(raw: bytes) -> list[Any]:
     """The handovers of ``/log/<log>/handovers``, unchecked; none where it is not of the form."""
     try:
-        return shape.listed(shape.load(raw), "handovers")
+        return shape.get_list(shape.load(raw), "handovers")
     except shape.Malformed:
         return []
 
@@ -53,7 +53,9 @@ def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Ver
     proof = [shape.hash_of(node, "proof") for node in shape.texts(handover, "proof")]
     part = shape.mapping(shape.mapping(form, "parts"), "facts")
     facts, said = shape.text(part, "text").encode(), shape.load(entry)
-    hashes = {shape.text(one, "name"): one.get("hash") for one in shape.listed(shape.load(manifest), "parts")}
+    hashes = {
+        shape.text(one, "name"): one.get("hash") for one in shape.get_list(shape.load(manifest), "parts")
+    }
     key = note.parse_key(shape.text(shape.load(facts), "key_line"))
     holds = (
         merkle.verify_inclusion(merkle.leaf_hash(entry), index, head.size, proof, head.root)

@@ -10,7 +10,7 @@ from micro_projects.verification.verifying.checks.leaf import entry_of
 from micro_projects.verification.verifying.limits import MOST_KEPT
 from micro_projects.verification.verifying.progress import Progress
 from micro_projects.verification.verifying.reading.record import Told
-from micro_projects.verification.verifying.report import Fault, Report, Unreadable, cannot, fault
+from micro_projects.verification.verifying.report import Fault, Report, Unreadable, fault, report_unchecked
 
 
 def load(case: Case, report: Report, progress: Progress) -> None:
@@ -60,6 +60,6 @@ def _take(case: Case, log: Log, report: Report, one: Told) -> int:
 def _say_what_lacks(case: Case, log: Log, report: Report, size: int) -> None:
     where = case.record.where(log.id, "disclosures")
     if log.tree is None and log.subjects:
-        report.add("leaf", [cannot(where, "no_leaves")])
+        report.add("leaf", [report_unchecked(where, "no_leaves")])
     if len(log.subjects) < size:
-        report.add("leaf", [cannot(where, "only_hashes", here=len(log.subjects), size=size)])
+        report.add("leaf", [report_unchecked(where, "only_hashes", here=len(log.subjects), size=size)])

@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry, Place
-from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.report import Line, fault
+from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.report import ReportLine, fault
 
 MONTH, YEAR = "money.month", "money.year"
 POSTING = tuple(sorted({f"money.{act}" for act, _, _ in FLOWS}))
@@ -63,10 +63,10 @@ class Unseen:
         return {act for act, at in self._first.get(subject, {}).items() if at < place}
 
 
-def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[Line]:
+def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
     """Fill `found`, by cycle; what is posted twice or out of turn is said."""
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         facts = entry.facts
         assert facts is not None
         if entry.kind != YEAR and "postings" not in facts:
@@ -77,13 +77,13 @@ def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[Line]:
             ledger.years.append((entry, max(ledger.last, max(ledger.monthly, default=0))))
             return
         if entry.kind == MONTH:
-            said = [posting_of(one, shape.text(one, "subject")) for one in shape.listed(facts, "postings")]
+            said = [posting_of(one, shape.text(one, "subject")) for one in shape.get_list(facts, "postings")]
             ledger.months.append((entry, max([ledger.last, *(one.number for one in said)])))
             for one in said:
                 if ledger.monthly.setdefault(one.number, one) != one:
                     yield fault(entry.where, "posting_other", number=one.number)
             return
-        for line in shape.listed(facts, "postings"):
+        for line in shape.get_list(facts, "postings"):
             one = posting_of(line, entry.subject)
             if entry.kind != f"money.{one.act}":
                 yield fault(entry.where, "posting_act", number=one.number)
@@ -97,7 +97,7 @@ def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[Line]:
             if one.act == "bring":
                 ledger.brought.append((entry, shape.text(facts, "carried_from"), one.fen))
 
-    return each(case, look, "money.")
+    return check_each_entry(case, look, "money.")
 
 
 def cycle_of(entry: Entry) -> str:

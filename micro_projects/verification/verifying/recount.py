@@ -59,7 +59,7 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
 
 def _terms(frozen: dict[str, Any]) -> Terms:
     costs = {
-        shape.text(line, "code"): shape.number(line, "cost") for line in shape.listed(frozen, "projects")
+        shape.text(line, "code"): shape.number(line, "cost") for line in shape.get_list(frozen, "projects")
     }
     form = shape.text(frozen, "form")
     if form not in COUNTED_AS:
@@ -82,7 +82,7 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
 
     `lot`: None where none was prepared; empty where one was, and its order is not known.
     """
-    lines = shape.listed(frozen, "projects")
+    lines = shape.get_list(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
         raise shape.Malformed("projects")
     terms = _terms(frozen)

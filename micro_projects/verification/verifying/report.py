@@ -35,7 +35,7 @@ class Checked(NamedTuple):
     things: int
 
 
-Line = Fault | Cannot | Checked
+ReportLine = Fault | Cannot | Checked
 
 
 def fault(where: str, code: str, **facts: Known) -> Fault:
@@ -43,7 +43,7 @@ def fault(where: str, code: str, **facts: Known) -> Fault:
     return Fault(where, code, facts)
 
 
-def cannot(where: str, code: str, **facts: Known) -> Cannot:
+def report_unchecked(where: str, code: str, **facts: Known) -> Cannot:
     """What cannot be told at `where`."""
     return Cannot(where, code, facts)
 
@@ -74,7 +74,7 @@ class Report:
     logs: dict[str, dict[str, Known]] = field(default_factory=dict)
     said: Counter[tuple[str, type]] = field(default_factory=Counter)
 
-    def add(self, check: str, lines: Iterable[Line]) -> None:
+    def add(self, check: str, lines: Iterable[ReportLine]) -> None:
         """Take what `check` says; past MOST_LINES of a kind only the number is kept."""
         for line in lines:
             if isinstance(line, Checked):
@@ -87,11 +87,11 @@ class Report:
                 else:
                     self.cannots.append((check, line))
 
-    def take(self, check: str, lines: Generator[Line, None, T]) -> T:
+    def take(self, check: str, lines: Generator[ReportLine, None, T]) -> T:
         """Take what `check` says, and what it comes back with."""
         result: list[T] = []
 
-        def said() -> Iterator[Line]:
+        def said() -> Iterator[ReportLine]:
             result.append((yield from lines))
 
         self.add(check, said())
@@ -105,7 +105,7 @@ class Report:
             if kind is Fault:
                 self.faults.append((check, fault("…", "more", count=count - MOST_LINES)))
             else:
-                self.cannots.append((check, cannot("…", "more", count=count - MOST_LINES)))
+                self.cannots.append((check, report_unchecked("…", "more", count=count - MOST_LINES)))
 
     @property
     def ok(self) -> bool:

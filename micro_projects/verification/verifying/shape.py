@@ -68,7 +68,7 @@ def mapping(value: Any, key: str = "") -> dict[str, Any]:
     return found
 
 
-def listed(value: Any, key: str) -> list[Any]:
+def get_list(value: Any, key: str) -> list[Any]:
     """`value[key]`, a list."""
     found = _get(value, key)
     if not isinstance(found, list):
@@ -102,7 +102,7 @@ def flag(value: Any, key: str) -> bool:
 
 def texts(value: Any, key: str) -> list[str]:
     """`value[key]`, a list of strings."""
-    found = listed(value, key)
+    found = get_list(value, key)
     if not all(isinstance(one, str) for one in found):
         raise Malformed(key)
     return found
@@ -110,7 +110,7 @@ def texts(value: Any, key: str) -> list[str]:
 
 def numbers(value: Any, key: str) -> list[int]:
     """`value[key]`, a list of whole numbers from 1."""
-    return [number({key: one}, key, 1) for one in listed(value, key)]
+    return [number({key: one}, key, 1) for one in get_list(value, key)]
 
 
 def digest(value: Any, key: str) -> bytes:

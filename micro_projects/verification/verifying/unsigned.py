@@ -12,7 +12,7 @@ from contextlib import suppress
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import LEAVES, Case, Entry, Log
 from micro_projects.verification.verifying.limits import MOST_LEAVES
-from micro_projects.verification.verifying.report import Line, cannot, fault
+from micro_projects.verification.verifying.report import ReportLine, fault, report_unchecked
 from micro_projects.verification.verifying.tree import HASH, Tree
 
 
@@ -34,7 +34,7 @@ def _named(begun: Entry) -> tuple[int, int]:
     return held - count, held
 
 
-def told(case: Case, begun: Entry) -> Iterator[Line]:
+def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
     """Which entries of the log before no head of its own covers. Told under `consistency`."""
     if "held_size" not in shape.mapping(begun.facts):
         return
@@ -45,4 +45,4 @@ def told(case: Case, begun: Entry) -> Iterator[Line]:
         yield fault(case.record.where(name, "checkpoint"), "older", size=signed, known=first)
     elif signed < held:
         code = "unsigned_named" if before and before.size >= held else "unsigned_missing"
-        yield cannot(begun.where, code, log=name[:64], first=signed, last=held - 1)
+        yield report_unchecked(begun.where, code, log=name[:64], first=signed, last=held - 1)

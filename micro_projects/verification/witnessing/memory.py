@@ -133,4 +133,4 @@ def _trust(log: Log, keys: list[note.Verifier]) -> None:
 
 
 def _write(path: Path, text: str, mode: int = 0o644) -> None:
-    atomic_file.keep(path, text.encode(), mode)
+    atomic_file.write_atomically(path, text.encode(), mode)

@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules
 from micro_projects.voting.rounds.rules import GROUNDS, UPHELD
-from micro_projects.web.forms import Form, at_most, public, required
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers, required
 
 BESIDE = "at-"
 """How the field beside a project is called: this and the project's code."""
@@ -55,7 +55,9 @@ class Page:
 def _page(sent: Any) -> Page:
     """Which of the codes are on the ballot, the rules say."""
     beside = {name[len(BESIDE) :]: sent[name] for name in sent if name.startswith(BESIDE)}
-    typed = {name: text.line(sent.get(name, "")) for name in ("do", "words", "grid", "kind", "cost", "sheet")}
+    typed = {
+        name: text.clean_line(sent.get(name, "")) for name in ("do", "words", "grid", "kind", "cost", "sheet")
+    }
     return Page(beside, sent.get("order", ""), compared=tuple(sent.getlist("compared")), **typed)
 
 
@@ -73,7 +75,7 @@ class Sent:
     def of(cls, sent: MultiDict[str, str]) -> Sent:
         """Out of a request's fields, as `BallotForm` reads them."""
         change = sent.get("change", "") not in SubmitField.false_values
-        return cls(_page(sent), tuple(sent.getlist("choices")), text.line(sent.get("word", "")), change)
+        return cls(_page(sent), tuple(sent.getlist("choices")), text.clean_line(sent.get("word", "")), change)
 
     def ballot(self, form: str) -> Ballot:
         """What the voter typed, as a ballot of that form; refused when it is no ballot at all."""
@@ -140,7 +142,7 @@ class VoidForm(Form):
     )
     reason = TextAreaField(
         _l("事情经过"),
-        validators=[required(), at_most(2000), public],
+        validators=[required(), at_most(2000), reject_personal_numbers],
         description=_l("写明时间、地点和经过，不要写个人信息；议事会据此表决。"),
     )
     submit = SubmitField(_l("提出作废动议"))

@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from micro_projects.voting.rounds.receipts import Receipt
-from micro_projects.web.secret_flash import LIFE, hand, handed
+from micro_projects.web.secret_flash import LIFE, read_secret, store_secret
 
 
 class Kept(NamedTuple):
@@ -29,10 +29,10 @@ def of(round_code: str, receipt: Receipt | None, word: str) -> Kept:
 
 def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
     """For the page at that address, instead of what was kept before; the address of this one alone."""
-    return hand(at, of(round_code, receipt, word), now)
+    return store_secret(at, of(round_code, receipt, word), now)
 
 
 def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:
     """What was cast at that address in this session, if nothing came after it."""
-    found = handed(at, now, life)
+    found = read_secret(at, now, life)
     return Kept(*found) if found else None

@@ -34,7 +34,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.context import now
-from micro_projects.web.errors import words
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.secret_flash import by_browser
 
 
@@ -82,7 +82,7 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         way,
         open=open_,
         at=now(),
-        barred=words(barred, {}) if barred else (),
+        barred=translate_refusal(barred, {}) if barred else (),
         items=listed.items,
         kept=listed.kept,
         map=map_,
@@ -90,9 +90,9 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         offered=ballot_list.offered(round_.place_id, lines),
         order=ballot_list.order_said(order),
         terms=ballot_queries.terms_of(round_, lines),
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
     )
-    return unkept(page, refused.refusal.status if refused else 200)
+    return build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
 def step(round_: Round, form: BallotForm, way: Way) -> Response:
@@ -127,9 +127,9 @@ def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None =
         left=round_.points - sum(int(n) for n in ballot.points),
         word_limit=WORD,
         sheet=form.page.data.sheet or secrets.token_urlsafe(16),
-        refused=words(wrong.refusal, wrong.facts) if wrong else (),
+        refused=translate_refusal(wrong.refusal, wrong.facts) if wrong else (),
     )
-    return unkept(page, wrong.refusal.status if wrong else 200)
+    return build_uncached_response(page, wrong.refusal.status if wrong else 200)
 
 
 def _chosen(lines: Sequence[BallotLine], ballot: Ballot) -> list[tuple[BallotLine, int]]:
@@ -158,7 +158,7 @@ def comparing(round_: Round, form: BallotForm, way: Way) -> Response:
         rows=ballot_list.side_by_side(shown, ballot_queries.told(round_.id, [line.code for line in shown])),
         shown=shown,
     )
-    return unkept(page, 422 if too_many else 200)
+    return build_uncached_response(page, 422 if too_many else 200)
 
 
 def not_cast(round_: Round, form: BallotForm, way: Way, refused: Refused) -> Response:
@@ -172,19 +172,19 @@ def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: dateti
     """The answer to casting: the page that says so. A browser is led on to it, the receipt in its session alone."""
     to = kept.keep(way.cast, round_.code, receipt, word, at)
     if by_browser():
-        return unkept(redirect(to, 303))
+        return build_uncached_response(redirect(to, 303))
     return was_cast(round_, way, kept.of(round_.code, receipt, word))
 
 
 def lead_on(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
     """The same for an account's browser: one address, `to`, shows its latest ballot; the round is not read."""
     kept.keep(to, code, receipt, word, at)
-    return unkept(redirect(to, 303))
+    return build_uncached_response(redirect(to, 303))
 
 
 def was_cast(round_: Round, way: Way, ballot: Kept) -> Response:
     """That a ballot is recorded, with its receipt."""
-    return unkept(_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
+    return build_uncached_response(_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
 
 
 def _page(template: str, round_: Round, form: BallotForm | None, way: Way, **shown: Any) -> str:
@@ -193,7 +193,7 @@ def _page(template: str, round_: Round, form: BallotForm | None, way: Way, **sho
     )
 
 
-def unkept(page: Any, status: int = 200) -> Response:
+def build_uncached_response(page: Any, status: int = 200) -> Response:
     """A page that no cache keeps."""
     answer = page if isinstance(page, Response) else Response(page, status, mimetype="text/html")
     answer.headers["Cache-Control"] = "no-store"

@@ -13,7 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal.models import ProposalVersion
-from micro_projects.proposals.proposal.withheld import told_texts
+from micro_projects.proposals.proposal.withheld import redact_versions
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.models import Round, RoundProject
 
@@ -81,7 +81,7 @@ def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
         .where(RoundProject.round_id == round_id, RoundProject.code.in_(codes))
     )
     versions = {row[0]: row[1] for row in db.session.execute(query)}
-    texts = zip(versions, told_texts([*versions.values()]), strict=True)
+    texts = zip(versions, redact_versions([*versions.values()]), strict=True)
     return {code: Told(code, text.problem, text.wish, text.beneficiaries) for code, text in texts}
 
 

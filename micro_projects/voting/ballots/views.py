@@ -21,14 +21,14 @@ from micro_projects.voting.rounds import actions, casting, pages, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.group_commit import together
 from micro_projects.web.secret_flash import by_browser
 
 
 def _way(round_: Round) -> Way:
     """On the web, with an account."""
-    mine = queries.mine_of(round_.id, me().id)
+    mine = queries.mine_of(round_.id, get_actor().id)
     return replace(_addresses(round_), mine=mine, crumbs=pages.breadcrumbs(round_))
 
 
@@ -92,7 +92,7 @@ def cast(code: str) -> Any:
         round_ = queries.round_or_404(code)
         return ballot_pages.choosing(round_, BallotForm(), _way(round_))
     try:
-        return _taken(code, sent, me())
+        return _taken(code, sent, get_actor())
     except Refused as refused:
         round_ = queries.round_or_404(code)
         return ballot_pages.not_cast(round_, BallotForm(), _way(round_), refused)
@@ -106,7 +106,7 @@ def was_cast(code: str) -> Any:
     way = _addresses(round_)
     ballot = kept.kept(way.cast, now(), None)
     if ballot is None or not _stands(round_, ballot):
-        return ballot_pages.unkept(redirect(url_for("voting.recorded", code=code), 303))
+        return ballot_pages.build_uncached_response(redirect(url_for("voting.recorded", code=code), 303))
     return ballot_pages.was_cast(round_, way, ballot)
 
 
@@ -114,7 +114,7 @@ def _stands(round_: Round, ballot: Kept) -> bool:
     """Still the voter's, and not counted yet: until then a receipt says nothing of the ballot."""
     if round_.state != "open":
         return False
-    entry = queries.voter_of(round_.id, me().id)
+    entry = queries.voter_of(round_.id, get_actor().id)
     return not ballot.code or (entry is not None and casting.stands(round_.id, entry, ballot.seal))
 
 
@@ -123,7 +123,7 @@ def _stands(round_: Round, ballot: Kept) -> bool:
 def recorded(code: str) -> Any:
     """Whether a ballot is recorded in one's name: only that, never what it says."""
     round_ = queries.round_or_404(code)
-    mine = queries.mine_of(round_.id, me().id)
+    mine = queries.mine_of(round_.id, get_actor().id)
     ballot = kept.kept(_addresses(round_).cast, now(), None)
     page = render_template(
         "voting/ballots/recorded.html",
@@ -136,4 +136,4 @@ def recorded(code: str) -> Any:
         receipt=bool(ballot and ballot.code and _stands(round_, ballot)),
         channel=_(rules.CHANNELS[mine.channel]) if mine.channel else "",
     )
-    return ballot_pages.unkept(page)
+    return ballot_pages.build_uncached_response(page)

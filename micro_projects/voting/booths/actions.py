@@ -19,11 +19,11 @@ from micro_projects.voting.codes import notifications as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import casting, households, queries, rules
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("%(round)s的投票点：%(venue)s，从%(starts)s开到%(ends)s。带身份证来，当场投票。")
 CLOSED = N_("%(round)s的投票点（%(venue)s）提前关闭，开到%(ends)s为止。")
@@ -38,7 +38,7 @@ def open_shift(
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     require(round_.state != "void", rules.ROUND_VOID)
     require(round_.state in ("frozen", "open"), code_rules.BOOTHS_OVER, closes=round_.closes_at)
-    code_rules.require_hours(starts, ends, round_.opens_at, closing(round_, now), now)
+    code_rules.require_hours(starts, ends, round_.opens_at, get_closing_time(round_, now), now)
     shift = BoothShift(
         round_id=round_.id,
         number=code_queries.next_number(BoothShift, round_.id),
@@ -52,7 +52,7 @@ def open_shift(
     )
     db.session.add(shift)
     db.session.flush()
-    journal.write(by, "booth.open", round_.ref, now, shift=shift.number)
+    journal.write_audit_entry(by, "booth.open", round_.ref, now, shift=shift.number)
     _disclose("round.booth_opened", OPENED, round_, shift, now)
     return shift
 
@@ -64,7 +64,7 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
     require(shift.closed_at is None and now < shift.ends_at, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     shift.closed_at = now
-    journal.write(by, "booth.close", round_.ref, now, shift=shift.number)
+    journal.write_audit_entry(by, "booth.close", round_.ref, now, shift=shift.number)
     _disclose("round.booth_closed", TAKEN_BACK if shift.taken_back else CLOSED, round_, shift, now)
 
 
@@ -73,7 +73,7 @@ def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: date
     disclose_about(
         round_,
         kind,
-        say(msgid, round=round_.code, venue=shift.venue, starts=shift.starts_at, ends=ends),
+        build_message(msgid, round=round_.code, venue=shift.venue, starts=shift.starts_at, ends=ends),
         at=now,
         facts={
             "round": round_.code,
@@ -117,7 +117,7 @@ def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: da
         )
         .values(cancelled_at=now)
     )
-    code = base32.drawn(code_rules.BOOTH_LENGTH)
+    code = base32.generate_code(code_rules.BOOTH_LENGTH)
     mac = code_keys.booth(shift.token, code)
     assert mac is not None, "the key was made just before"
     row = BoothCheckin(
@@ -133,6 +133,6 @@ def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: da
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "booth.check_in", round_.ref, now, shift=shift.number, entry=entry_id)
+    journal.write_audit_entry(by, "booth.check_in", round_.ref, now, shift=shift.number, entry=entry_id)
     code_letters.checked_in(households.people_of(round_.id, [entry_id]), round_, shift, now)
     return CheckedIn(base32.grouped(code, code_rules.BOOTH_GROUP), row.expires_at)

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import and_, func, or_, select
 
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
@@ -25,12 +25,14 @@ def shifts(round_id: int) -> Sequence[BoothShift]:
 def shift_or_404(round_id: int, number: int) -> BoothShift:
     """A shift by its number in the round; refused when there is none."""
     query = select(BoothShift).where(BoothShift.round_id == round_id, BoothShift.number == number)
-    return found(db.session.scalar(query), code_rules.NO_SHIFT)
+    return require_found(db.session.scalar(query), code_rules.NO_SHIFT)
 
 
 def tablet_or_404(token: str) -> BoothShift:
     """The shift whose tablet this address is; refused when there is none."""
-    return found(db.session.scalar(select(BoothShift).where(BoothShift.token == token)), code_rules.NO_SHIFT)
+    return require_found(
+        db.session.scalar(select(BoothShift).where(BoothShift.token == token)), code_rules.NO_SHIFT
+    )
 
 
 class Busy(NamedTuple):

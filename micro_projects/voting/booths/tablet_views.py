@@ -26,8 +26,8 @@ from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
-from micro_projects.web.errors import lines
-from micro_projects.web.optimistic_lock import is_unchanged, shows
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.optimistic_lock import is_unchanged, record_version
 from micro_projects.web.secret_flash import take_back
 
 FRAME = "voting/booths/booth_frame.html"
@@ -74,7 +74,7 @@ def tablet_typed(token: str) -> Any:
     try:
         checkin = code_typing.booth(shift, form.code.data)
     except Refused as refused:
-        form.code.errors = lines(refused)
+        form.code.errors = format_refusal_lines(refused)
         form.code.data, form.code.raw_data = "", None  # what somebody typed is not left for the next
         return _start(shift, form, refused.refusal.status)
     take_back(_cast(shift), now())
@@ -92,7 +92,7 @@ def _shown(token: str) -> Shown | None:
         return None
     if not is_unchanged(proof.id):  # a page of the voter before
         return None
-    shows(proof.id)
+    record_version(proof.id)
     round_ = queries.by_id(shift.round_id)
     return Shown(proof, round_, _way(shift, queries.mine(round_.id, checkin.entry_id)))
 

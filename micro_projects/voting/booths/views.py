@@ -22,19 +22,19 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.forms import FindVoter, OpenShift
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import Voter
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import enrolment, pages, queries
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.pdf.render import drawn_code
+from micro_projects.web.pdf.render import draw_qr_code
 from micro_projects.web.preview import publish
-from micro_projects.web.secret_flash import by_browser, hand, handed
-from micro_projects.web.transactions import act
+from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/rounds/<code>/booths")
@@ -47,13 +47,13 @@ def booths(code: str) -> Any:
 def _mine(code: str) -> Round:
     """The round, when its booths are mine to run; refused otherwise."""
     round_ = queries.round_or_404(code)
-    permit(me(), "booth.check_in", round_.place_id, round_.path)
+    permit(get_actor(), "booth.check_in", round_.place_id, round_.path)
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     return round_
 
 
 def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200) -> Any:
-    closes = closing(round_, now())
+    closes = get_closing_time(round_, now())
     page = render_template(
         "voting/booths/booth_list.html",
         round=round_,
@@ -66,7 +66,7 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
         closes=closes,
         owed=seems_closed(round_, now()),
         may_open=code_rules.before_closing(round_.state, closes, now()),
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
     return page, refused.refusal.status if refused else status
 
@@ -75,7 +75,7 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
 @allow("booth.open")
 def open_booth(code: str) -> Any:
     """Announce a booth."""
-    round_, form, by = _mine(code), OpenShift(), me()
+    round_, form, by = _mine(code), OpenShift(), get_actor()
     return handle_form(
         form,
         lambda at: booth_actions.open_shift(
@@ -119,7 +119,7 @@ def _shift(
         over=shift.closed_at is not None or now() >= shift.ends_at or round_.state == "void",
         busy=booth_queries.busy(shift.id, now()),
         tablet=readable(tablet),
-        square=drawn_code(tablet),
+        square=draw_qr_code(tablet),
         given=given,
     )
 
@@ -138,7 +138,7 @@ def find_at_booth(code: str, number: int) -> Any:
 @allow("booth.check_in")
 def check_in(code: str, number: int) -> Any:
     """Check a voter in; the page it leads to shows the one-time code."""
-    round_, by = _mine(code), me()
+    round_, by = _mine(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     here = url_for("voting.given_code", code=code, number=number)
 
@@ -147,9 +147,9 @@ def check_in(code: str, number: int) -> Any:
         return booth_actions.check_in(by, round_, shift, to.entry_id, at)
 
     def show(given: CheckedIn) -> Response:
-        theirs = hand(here, [given.code, given.expires_at.isoformat()], now())
+        theirs = store_secret(here, [given.code, given.expires_at.isoformat()], now())
         if by_browser():
-            return ballot_pages.unkept(redirect(theirs, 303))
+            return ballot_pages.build_uncached_response(redirect(theirs, 303))
         return _shift(round_, shift, FindVoter(formdata=None), None, given)
 
     return handle_form(
@@ -157,7 +157,7 @@ def check_in(code: str, number: int) -> Any:
         check,
         lambda refused: _shift(round_, shift, FindVoter(formdata=None), None, refused=refused),
         show,
-        within=act,
+        within=begin_write,
     )
 
 
@@ -167,7 +167,7 @@ def given_code(code: str, number: int) -> Any:
     """The code that was just given, as long as it holds; the same when the page is loaded again."""
     round_ = _mine(code)
     shift = booth_queries.shift_or_404(round_.id, number)
-    found = handed(url_for("voting.given_code", code=code, number=number), now())
+    found = read_secret(url_for("voting.given_code", code=code, number=number), now())
     if found is None:
         return redirect(url_for("voting.booth_shift", code=code, number=number), 303)
     given = CheckedIn(found[0], datetime.fromisoformat(found[1]))
@@ -178,7 +178,7 @@ def given_code(code: str, number: int) -> Any:
 @allow("booth.close")
 def close_booth(code: str, number: int) -> Any:
     """Close a booth before its time."""
-    round_, by = _mine(code), me()
+    round_, by = _mine(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     with publish() as at:
         booth_actions.close_shift(by, round_, shift, at)

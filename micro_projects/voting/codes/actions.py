@@ -14,7 +14,7 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import notifications as code_letters
@@ -23,12 +23,12 @@ from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import Kind, Proof
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import casting, households, receipts
 from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 VISITOR = Actor(None, "持码的居民")  # zh only
 """Whoever has a code: nobody signed in, and nobody that the journal could name."""
@@ -63,15 +63,15 @@ def issue(
     db.session.add(run)
     db.session.flush()
     rows = [(round_.id, entry, run.id, mac, False) for entry, mac in sorted(macs.items())]
-    bulk.put(VotingCode, "round_id entry_id run_id mac used", rows)
+    bulk.insert_rows(VotingCode, "round_id entry_id run_id mac used", rows)
     figures = {"run": run.number, "letters": run.letters, "cancelled": cancelled}
-    journal.write(by, "code.issue", round_.ref, now, **figures)
+    journal.write_audit_entry(by, "code.issue", round_.ref, now, **figures)
     if len(codes) == 1:  # asked for at the counter, in somebody's name
         code_letters.printed(households.people_of(round_.id, codes), round_, now)
     disclose_about(
         round_,
         "round.codes_issued",
-        say(ISSUED, round=round_.code, **figures),
+        build_message(ISSUED, round=round_.code, **figures),
         at=now,
         facts={"round": round_.code, **figures, "root": run.root.hex()},
     )
@@ -81,7 +81,7 @@ def issue(
 def require_printable(round_: Round, now: datetime) -> None:
     """A letter names the closing minute: none is printed after it, nor while an outage is about to move it."""
     require(not seems_closed(round_, now), DAYS_OWED)
-    code_rules.require_letters(round_.channels, round_.state, closing(round_, now), now)
+    code_rules.require_letters(round_.channels, round_.state, get_closing_time(round_, now), now)
 
 
 def _may_have(round_id: int, entries: list[int]) -> int:
@@ -137,7 +137,7 @@ def _use_letter(round_id: int, code_id: int) -> int:
         .values(used=True)
         .returning(VotingCode.entry_id)
     )
-    return found(db.session.execute(used).scalar(), code_rules.CANCELLED)
+    return require_found(db.session.execute(used).scalar(), code_rules.CANCELLED)
 
 
 def _use_checkin(round_id: int, checkin_id: int) -> int:
@@ -169,4 +169,4 @@ _USE: Mapping[Kind, Callable[[int, int], int]] = {"letter_code": _use_letter, "b
 def note_wrong(by: Actor, keys: list[bytes], now: datetime) -> None:
     """Remember a wrong code for the waiting rule. Which code it was is not kept."""
     permit(by, "ballot.cast_by_code", 0, "")
-    people_actions.note_tries(keys, now)
+    people_actions.record_attempts(keys, now)

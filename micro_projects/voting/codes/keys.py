@@ -29,7 +29,7 @@ def make() -> None:
     path = _path()
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        atomic_file.keep(path, os.urandom(_BYTES))
+        atomic_file.write_atomically(path, os.urandom(_BYTES))
 
 
 def letter(code: str) -> bytes | None:

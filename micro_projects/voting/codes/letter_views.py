@@ -19,14 +19,14 @@ from micro_projects.voting.codes.forms import FindVoter, Letters
 from micro_projects.voting.codes.models import CodeRun
 from micro_projects.voting.codes.queries import Recipient, Voter
 from micro_projects.voting.codes.rules import LETTER_LENGTH, MOST_LETTERS
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import enrolment, queries
 from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, permit
-from micro_projects.web.context import me, now
-from micro_projects.web.converters import whole
-from micro_projects.web.transactions import act
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/rounds/<code>/letters")
@@ -39,7 +39,7 @@ def letters(code: str) -> Any:
 def _mine(code: str) -> Round:
     """The round, when its letters are mine to print; refused otherwise."""
     round_ = queries.round_or_404(code)
-    permit(me(), "code.issue", round_.place_id, round_.path)
+    permit(get_actor(), "code.issue", round_.place_id, round_.path)
     require("letter_code" in round_.channels.split() and not round_.without_vote, code_rules.NO_LETTERS)
     enrolment.require_whole(round_)
     return round_
@@ -55,7 +55,7 @@ def _page(
         form,
         voters,
         refused,
-        may_print=code_rules.before_closing(round_.state, closing(round_, now()), now()),
+        may_print=code_rules.before_closing(round_.state, get_closing_time(round_, now()), now()),
         owed=seems_closed(round_, now()),
         areas=code_queries.areas(round_.id),
         counts=code_queries.account(round_.id),
@@ -71,7 +71,7 @@ def _page(
 def print_letters(code: str) -> Any:
     """The next letters of a grid: the file is the answer, once, and is kept nowhere."""
     round_, form = _mine(code), Letters()
-    grid = whole(form.grid.data or "")
+    grid = parse_integer(form.grid.data or "")
     try:
         _require_seen(round_, form)
         to = code_queries.to_print(round_.id, grid, MOST_LETTERS)
@@ -122,9 +122,9 @@ def _printed(round_: Round, to: Sequence[Recipient], *, again: bool) -> Response
     """Draw codes, print them, put them in force, send the file. Typesetting is slow: it is done before the act."""
     code_actions.require_printable(round_, now())
     require(to, code_rules.NOTHING_TO_PRINT)
-    codes = {one.entry_id: base32.drawn(LETTER_LENGTH) for one in to}
+    codes = {one.entry_id: base32.generate_code(LETTER_LENGTH) for one in to}
     made = code_printing.letters(round_, to, codes, now())
-    by = me()
-    with act() as at:
+    by = get_actor()
+    with begin_write() as at:
         run = code_actions.issue(by, round_, codes, at, again=again)
     return code_printing.sent(made, f"{round_.code}-letters-{run.number}")

@@ -5,8 +5,8 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.indexes import by_thousands
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.indexes import limit_column_statistics
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -113,7 +113,7 @@ class BoothCheckin(Base):
     used: Mapped[bool]
 
 
-by_thousands(VotingCode.round_id, VotingCode.run_id, BoothCheckin.round_id)
+limit_column_statistics(VotingCode.round_id, VotingCode.run_id, BoothCheckin.round_id)
 
 append_only("code_run")
 for table in ("voting_code", "booth_shift", "booth_checkin"):
@@ -128,26 +128,26 @@ _ONCE = (
     "(OLD.cancelled_at IS NOT NULL AND (NEW.cancelled_at IS NULL OR NEW.cancelled_at <> OLD.cancelled_at)) "
     "OR (OLD.used AND NOT NEW.used) OR (NEW.used AND NOT OLD.used AND OLD.cancelled_at IS NOT NULL)"
 )
-guard(
+add_check_trigger(
     "code_run_issued",
     "code_run",
     when="INSERT",
     sqlite_if=f"{_STATE} NOT IN ('frozen', 'open')",
 )
-guard(
+add_check_trigger(
     "voting_code_issued",
     "voting_code",
     when="INSERT",
     sqlite_if=f"{_STATE} NOT IN ('frozen', 'open') OR NEW.used OR NEW.cancelled_at IS NOT NULL "
     f"OR {_ROUND_OF_RUN} <> NEW.round_id",
 )
-guard(
+add_check_trigger(
     "voting_code_fixed",
     "voting_code",
     when="UPDATE",
     sqlite_if=f"{_SAME} OR NEW.run_id <> OLD.run_id OR {_ONCE}",
 )
-guard(
+add_check_trigger(
     "booth_shift_fixed",
     "booth_shift",
     when="UPDATE",
@@ -157,7 +157,7 @@ guard(
         "OR NEW.opened_by <> OLD.opened_by OR NEW.opened_at <> OLD.opened_at OR OLD.closed_at IS NOT NULL"
     ),
 )
-guard(
+add_check_trigger(
     "booth_checkin_given",
     "booth_checkin",
     when="INSERT",
@@ -165,7 +165,7 @@ guard(
         f"{_STATE} <> 'open' OR NEW.used OR NEW.cancelled_at IS NOT NULL OR {_ROUND_OF_SHIFT} <> NEW.round_id"
     ),
 )
-guard(
+add_check_trigger(
     "booth_checkin_fixed",
     "booth_checkin",
     when="UPDATE",
@@ -177,7 +177,7 @@ guard(
 # A mark of these channels is of a voter whose code was used: no ballot by letter without a letter, none at a booth
 # without a check-in (invariant 4).
 for _when in ("INSERT", "UPDATE"):
-    guard(
+    add_check_trigger(
         f"roll_mark_by_code_{_when.lower()}",
         "roll_mark",
         when=_when,

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 PRINTED = N_(
     "工作人员为您印了一封%(round)s的投票信，凭信上的码可以投您的票。如果不是您来办的，请马上告诉居务监督委员会。"
@@ -29,10 +29,18 @@ CHECKED_IN_HOME = N_(
 def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
     """To whom a single letter was printed for, at the counter; or to everybody of the household that has the vote."""
     text = PRINTED_HOME if round_.unit == "household" else PRINTED
-    send(people, say(text, round=round_.code), f"/rounds/{round_.code}", now, at_once=True)
+    send_notification(
+        people, build_message(text, round=round_.code), f"/rounds/{round_.code}", now, at_once=True
+    )
 
 
 def checked_in(people: Sequence[int], round_: Round, shift: BoothShift, now: datetime) -> None:
     """To whom was checked in at a booth, or their household."""
     text = CHECKED_IN_HOME if round_.unit == "household" else CHECKED_IN
-    send(people, say(text, venue=shift.venue, round=round_.code), f"/rounds/{round_.code}", now, at_once=True)
+    send_notification(
+        people,
+        build_message(text, venue=shift.venue, round=round_.code),
+        f"/rounds/{round_.code}",
+        now,
+        at_once=True,
+    )

@@ -15,7 +15,7 @@ from micro_projects.voting.codes.forms import FindVoter
 from micro_projects.voting.codes.queries import Voter
 from micro_projects.voting.rounds import pages, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.errors import words
+from micro_projects.web.errors import translate_refusal
 
 
 def finding(
@@ -36,10 +36,10 @@ def finding(
         voters=voters,
         most_found=code_queries.MOST_FOUND,
         channels=rules.CHANNELS,
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         **shown,
     )
-    return ballot_pages.unkept(page, refused.refusal.status if refused else 200)
+    return ballot_pages.build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
 def found(round_id: int, form: FindVoter) -> list[Voter]:
@@ -47,7 +47,9 @@ def found(round_id: int, form: FindVoter) -> list[Voter]:
     if not form.validate():
         return []
     number = (form.national_id.data or "").upper()
-    return code_queries.voters(round_id, national_id=number, household=text.line(form.household.data or ""))
+    return code_queries.voters(
+        round_id, national_id=number, household=text.clean_line(form.household.data or "")
+    )
 
 
 def private(answer: Response) -> Response:
@@ -58,4 +60,4 @@ def private(answer: Response) -> Response:
 
 def unkept(answer: Any) -> Response:
     """Kept by no cache, and private."""
-    return private(ballot_pages.unkept(answer))
+    return private(ballot_pages.build_uncached_response(answer))

@@ -11,7 +11,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import may
 
@@ -21,7 +21,7 @@ def without_account(round_: Round, actor: Actor | None, now: datetime) -> Markup
     ways = {"letter_code", "booth"} & set(round_.channels.split())
     if round_.imported or round_.resolve_by != "residents" or round_.state == "void" or not ways:
         return None
-    running = code_rules.before_closing(round_.state, closing(round_, now), now)
+    running = code_rules.before_closing(round_.state, get_closing_time(round_, now), now)
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "voting/_code_panel.html",

@@ -15,15 +15,15 @@ from micro_projects.kernel.hostnames import readable
 from micro_projects.voting import secrecy
 from micro_projects.voting.codes.queries import Recipient
 from micro_projects.voting.codes.rules import LETTER_GROUP
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import last_minute, moment
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf import documents
-from micro_projects.web.pdf.render import drawn_code, typeset
+from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 ADDRESS = "/vote"
 """Short, because it is typed from paper."""
@@ -32,10 +32,10 @@ ADDRESS = "/vote"
 def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], now: datetime) -> bytes:
     """The PDF of these voters' letters; `codes` by roll entry. Two statements, and a page in about 10 ms."""
     names = people.secrets([one.person_id for one in to], "name")
-    with binding():
+    with force_chinese():
         data = _said(round_, now)
         data["letters"] = [_letter(one, names.get(one.person_id, ""), codes[one.entry_id]) for one in to]
-    with seat():
+    with acquire_slot():
         return typeset("voting_letters", data, dated=now)
 
 
@@ -60,7 +60,7 @@ def _letter(to: Recipient, name: str, code: str) -> dict[str, Any]:
         "name": name,
         "where": where,
         "code": grouped,
-        "square": drawn_code(f"{on_this_server(ADDRESS)}#{grouped}"),
+        "square": draw_qr_code(f"{on_this_server(ADDRESS)}#{grouped}"),
     }
 
 
@@ -75,7 +75,7 @@ def _once(round_: Round) -> str:
 
 
 def _days(round_: Round, now: datetime) -> dict[str, str]:
-    closes = closing(round_, now)
+    closes = get_closing_time(round_, now)
     if closes > round_.closes_at:
         return {"when": _("开始时间推迟"), "until": _("最早%(closes)s截止", closes=last_minute(closes))}
     return {

@@ -26,9 +26,9 @@ from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.tables.kinds import compact
 from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
@@ -49,7 +49,7 @@ def _there(query: Select[int], *own: Any) -> ColumnElement[bool]:
 
 
 _OPEN = select(Account.person_id).where(Account.closed_at.is_(None))
-_VOTER = another(RollEntry, "voter by code")
+_VOTER = get_alias(RollEntry, "voter by code")
 _THEIRS = select(_VOTER.person_id).where(_VOTER.id == RoundVoter.entry_id).correlate_except(_VOTER)
 HAS_LETTER = _there(select(VotingCode.id).where(_LIVE, VotingCode.cancelled_at.is_(None)), VotingCode)
 HAS_ACCOUNT: ColumnElement[bool] = exists(_OPEN.where(Account.person_id == RollEntry.person_id))
@@ -148,7 +148,7 @@ def recipient(round_id: int, entry_code: str) -> Recipient:
     """Whoever votes by the roll entry of that public code, or with its household; refused when there is none."""
     own = _recipients(round_id, row_of(round_id, RollEntry.id))
     row = db.session.execute(own.where(RollEntry.code == entry_code)).first()
-    return Recipient(*found(row, code_rules.NO_VOTER))
+    return Recipient(*require_found(row, code_rules.NO_VOTER))
 
 
 def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
@@ -181,7 +181,7 @@ def areas(round_id: int) -> list[Area]:
 
 @built_once
 def _select_areas(round_id: int) -> Select[int | None, str, int, int, int, int]:
-    grid = another(Place, "grid")
+    grid = get_alias(Place, "grid")
     return (
         select(
             RollEntry.grid_id,
@@ -229,7 +229,7 @@ def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
 def run_or_404(round_id: int, number: int) -> CodeRun:
     """A run by its number; refused when there is none."""
     query = select(CodeRun).where(CodeRun.round_id == round_id, CodeRun.number == number)
-    return found(db.session.scalar(query), code_rules.NO_RUN)
+    return require_found(db.session.scalar(query), code_rules.NO_RUN)
 
 
 def next_number(table: Any, round_id: int) -> int:
@@ -284,7 +284,7 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
     person = _person_with(national_id) if national_id else None
     if not (household or code or person):
         return []
-    grid = another(Place, "grid")
+    grid = get_alias(Place, "grid")
     query = (
         select(
             RoundVoter.entry_id,

@@ -138,8 +138,8 @@ NO_VOTER = Refusal(
 
 def require_typed(typed: str, length: int) -> str:
     """The plain code; refused when it was mistyped, without anything being looked up."""
-    code = base32.plain(typed)
-    require(base32.is_whole(code, length), MISTYPED, length=length)
+    code = base32.normalize_code(typed)
+    require(base32.is_valid_code(code, length), MISTYPED, length=length)
     return code
 
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.rules import WINDOW, wait
+from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.codes import actions as code_actions
@@ -20,7 +20,7 @@ from micro_projects.voting.codes.models import BoothCheckin, BoothShift, VotingC
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.web.context import now
-from micro_projects.web.transactions import counting
+from micro_projects.web.transactions import begin_attempt
 
 
 def letter(typed: str, address: str) -> VotingCode:
@@ -63,10 +63,10 @@ def _wrong(limits: Mapping[str, int]) -> Refused:
     minutes = max(_minutes(key, most, now()) for key, most in keys.items())
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
-    with counting() as at:
+    with begin_attempt() as at:
         code_actions.note_wrong(code_actions.VISITOR, list(keys), at)
     return Refused(code_rules.UNKNOWN)
 
 
 def _minutes(key: bytes, most: int, at: datetime) -> int:
-    return wait(people.attempts([key], at - WINDOW), at, most)
+    return compute_wait_minutes(people.attempts([key], at - WINDOW), at, most)

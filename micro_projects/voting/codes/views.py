@@ -8,7 +8,7 @@ from flask import Response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots.forms import BallotForm
@@ -27,11 +27,11 @@ from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import Mine
 from micro_projects.web.access import allow
-from micro_projects.web.context import me_or_none, now
-from micro_projects.web.errors import lines
-from micro_projects.web.optimistic_lock import is_unchanged, shows
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.optimistic_lock import is_unchanged, record_version
 from micro_projects.web.secret_flash import take_back
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 PATH = "/vote"
 
@@ -53,7 +53,7 @@ def code_typed() -> Any:
     try:
         letter = code_typing.letter(form.code.data, request.remote_addr or "")
     except Refused as refused:
-        form.code.errors = lines(refused)
+        form.code.errors = format_refusal_lines(refused)
         return _start(form, refused.refusal.status)
     return to_ballot(letter)
 
@@ -83,9 +83,9 @@ class Shown(NamedTuple):
 
 def _shown() -> Shown:
     """Whose ballot this request is about; refused when no code was typed, too long ago, or another since."""
-    proof = found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
+    proof = require_found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
     require(is_unchanged(proof.id), code_rules.OTHER_LETTER)
-    shows(proof.id)
+    record_version(proof.id)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
     whose = _whose(round_, code_queries.public_name_of(letter.entry_id))
@@ -106,7 +106,7 @@ def _whose(round_: Round, name: str) -> str:
     """Whose letter it is; said more plainly to somebody who is signed in as another."""
     if round_.unit == "household":
         return str(_("这是%(name)s一家的选票。一户一票，家里谁来投都行；请只投自己家的信。", name=name))
-    me = me_or_none()
+    me = get_actor_or_none()
     if me is None:
         return str(_("投票人：%(name)s（投票信上的居民）", name=name))
     return str(
@@ -157,7 +157,7 @@ def cast(at: Shown, start: str) -> Response:
         return private(ballot_pages.choosing(at.round, form, at.way))
     try:
         ballot, word = form.ballot(at.round.form), form.own_word()
-        with act(shared=True) as when:
+        with begin_write(shared=True) as when:
             receipt = code_actions.cast_by_code(
                 code_actions.VISITOR, at.proof, at.round, ballot, word, when, sheet=form.page.data.sheet
             )

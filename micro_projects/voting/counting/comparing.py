@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
+from micro_projects.voting.counting.purse import AllocationStep
 from micro_projects.voting.counting.purse import Outcome as Why
-from micro_projects.voting.counting.purse import Turn
 from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
 from micro_projects.voting.counting.rules import RULES, Count, count
 from micro_projects.voting.counting.standing import Rule
@@ -72,7 +72,7 @@ class Difference:
     fewer: tuple[str, ...]
     foremost: str = ""
     why: Why | None = None
-    turn: Turn | None = None
+    turn: AllocationStep | None = None
     needed: Number | None = None
     behind: Number | None = None
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from itertools import groupby
 
-from micro_projects.voting.counting.purse import Purse, Terms, Turn, spend
-from micro_projects.voting.counting.standing import Allocation, Standing
+from micro_projects.voting.counting.purse import AllocationStep, BudgetState, Terms, spend
+from micro_projects.voting.counting.standing import Allocation, ScoredRound
 from micro_projects.voting.counting.tied import ties_that_mattered
 
 
-def allocate(standing: Standing, *, no_skip: bool, threshold: bool) -> Allocation:
+def allocate(standing: ScoredRound, *, no_skip: bool, threshold: bool) -> Allocation:
     """Count by one of the greedy kinds. `threshold`: whether the rule's `min_score` applies."""
     least = standing.rule.min_score if threshold else None
     ranked = standing.ranked()
@@ -22,11 +22,11 @@ def allocate(standing: Standing, *, no_skip: bool, threshold: bool) -> Allocatio
     missed = ranked[len(contest) :]  # a lower score ranks lower, so these are the tail
     terms = Terms(no_skip, standing.rule.groups())
     budget = standing.data.budget
-    purse = Purse(budget, standing.rule.overshoot * budget)
+    purse = BudgetState(budget, standing.rule.overshoot * budget)
     turns, purses = spend(purse, terms, contest)
     left = purses[-1].remaining
-    out = [Turn(p.id, "below_threshold", left) for p in missed]
-    out += [Turn(p.id, "withdrawn", left) for p in standing.data.projects if p.withdrawn]
+    out = [AllocationStep(p.id, "below_threshold", left) for p in missed]
+    out += [AllocationStep(p.id, "withdrawn", left) for p in standing.data.projects if p.withdrawn]
     funded = {turn.project for turn in turns if turn.funded}
     ties = []
     at = 0

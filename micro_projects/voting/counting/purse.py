@@ -37,7 +37,7 @@ FUNDED: tuple[Outcome, ...] = (
 
 
 @dataclass(frozen=True, slots=True)
-class Turn:
+class AllocationStep:
     """What happened to one project. `remaining`: the money when its turn came.
 
     `by`: the project that stopped the count before it, or that was funded for its exclusive `group`.
@@ -64,7 +64,7 @@ class Terms:
 
 
 @dataclass(frozen=True, slots=True)
-class Purse:
+class BudgetState:
     """The state between two turns.
 
     The overshoot allowance is used once: the first project that does not fit in what remains, but does
@@ -77,20 +77,20 @@ class Purse:
     stopped_by: str = ""
     taken: Mapping[str, str] = field(default_factory=dict)
 
-    def look(self, terms: Terms, project: str, cost: Number) -> Turn:
+    def look(self, terms: Terms, project: str, cost: Number) -> AllocationStep:
         """What would happen to `project` at `cost` if its turn came now."""
         if self.stopped_by:
-            return Turn(project, "after_stop", self.remaining, by=self.stopped_by)
+            return AllocationStep(project, "after_stop", self.remaining, by=self.stopped_by)
         for group in terms.groups.get(project, ()):
             if group in self.taken:
-                return Turn(project, "excluded", self.remaining, by=self.taken[group], group=group)
+                return AllocationStep(project, "excluded", self.remaining, by=self.taken[group], group=group)
         if cost <= self.remaining:
-            return Turn(project, "funded", self.remaining)
+            return AllocationStep(project, "funded", self.remaining)
         if cost <= self.remaining + self.allowance:
-            return Turn(project, "funded_over", self.remaining)
-        return Turn(project, "too_dear", self.remaining)
+            return AllocationStep(project, "funded_over", self.remaining)
+        return AllocationStep(project, "too_dear", self.remaining)
 
-    def after(self, terms: Terms, turn: Turn, cost: Number) -> Purse:
+    def after(self, terms: Terms, turn: AllocationStep, cost: Number) -> BudgetState:
         """The purse after `turn`; the very same object when nothing changed."""
         if turn.outcome == "too_dear" and terms.no_skip:
             return replace(self, stopped_by=turn.project)
@@ -103,9 +103,11 @@ class Purse:
         return replace(self, remaining=self.remaining - cost, taken=taken)
 
 
-def spend(purse: Purse, terms: Terms, projects: Iterable[Project]) -> tuple[list[Turn], list[Purse]]:
+def spend(
+    purse: BudgetState, terms: Terms, projects: Iterable[Project]
+) -> tuple[list[AllocationStep], list[BudgetState]]:
     """Take `projects` in turn. The purses are one more than the turns: the first is `purse`."""
-    turns: list[Turn] = []
+    turns: list[AllocationStep] = []
     purses = [purse]
     for project in projects:
         turn = purse.look(terms, project.id, project.cost)

@@ -16,7 +16,7 @@ from micro_projects.voting.counting import greedy
 from micro_projects.voting.counting.equal_shares import method as equal_shares
 from micro_projects.voting.counting.round_data import Number, RoundData
 from micro_projects.voting.counting.scores import scores, votes
-from micro_projects.voting.counting.standing import Allocation, Rule, Standing
+from micro_projects.voting.counting.standing import Allocation, Rule, ScoredRound
 from micro_projects.voting.counting.ties import Tie, Ties
 
 UNKNOWN_RULE = Refusal(
@@ -37,7 +37,7 @@ UNKNOWN_IN_GROUP = Refusal(
     422,
 )
 
-Method = Callable[[Standing], Allocation]
+Method = Callable[[ScoredRound], Allocation]
 
 RULES: Mapping[str, Method] = MappingProxyType(
     {
@@ -60,7 +60,7 @@ class Count:
     the ballot and count again with `Ties("lot", order)`.
     """
 
-    standing: Standing
+    standing: ScoredRound
     allocation: Allocation
 
     @property
@@ -120,5 +120,5 @@ def count(data: RoundData, rule: Rule, ties: Ties) -> Count:
             require(project in places, UNKNOWN_IN_GROUP, group=group, project=project)
     named = votes(data)
     scored = dict(named) if data.form == "approval" else scores(data)
-    standing = Standing(data, rule, ties, named, scored, places)
+    standing = ScoredRound(data, rule, ties, named, scored, places)
     return Count(standing, RULES[rule.name](standing))

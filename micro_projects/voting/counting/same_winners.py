@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from micro_projects.voting.counting.purse import Purse, Terms
+from micro_projects.voting.counting.purse import BudgetState, Terms
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.why.score_reach import Reach, Status
@@ -70,7 +70,7 @@ class _Moments:
     ) -> None:
         self.terms, self.contest, self.at, self.winners = terms, contest, at, winners
         budget = reach.data.budget
-        self.start = Purse(budget, rule.overshoot * budget)
+        self.start = BudgetState(budget, rule.overshoot * budget)
         self.before = [
             sum(1 << m for m, other in enumerate(contest) if m != n and reach.ahead(other, project))
             for n, project in enumerate(contest)
@@ -107,5 +107,5 @@ class _Moments:
         return True
 
     @staticmethod
-    def _key(done: int, purse: Purse) -> tuple[object, ...]:
+    def _key(done: int, purse: BudgetState) -> tuple[object, ...]:
         return done, purse.remaining, purse.allowance, purse.stopped_by, frozenset(purse.taken.items())

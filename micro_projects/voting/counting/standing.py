@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 
 from micro_projects.voting.counting.equal_shares.trace import Trace
-from micro_projects.voting.counting.purse import Purse, Terms, Turn
+from micro_projects.voting.counting.purse import AllocationStep, BudgetState, Terms
 from micro_projects.voting.counting.round_data import Number, Project, RoundData
 from micro_projects.voting.counting.ties import Key, Tie, Ties
 
@@ -49,7 +49,7 @@ class Rule:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class ScoredRound:
     """The scored round before any money is given. `places`: id → place in the file."""
 
     data: RoundData
@@ -90,10 +90,10 @@ class Allocation:
 
     winners: tuple[str, ...]
     spent: Number
-    turns: tuple[Turn, ...]
+    turns: tuple[AllocationStep, ...]
     ties: tuple[Tie, ...]
     threshold: Number | None = None
     terms: Terms | None = None
     contest: tuple[Project, ...] = ()
-    purses: tuple[Purse, ...] = ()
+    purses: tuple[BudgetState, ...] = ()
     trace: Trace | None = None

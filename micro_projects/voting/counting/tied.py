@@ -12,15 +12,17 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import groupby, islice
 
-from micro_projects.voting.counting.purse import Purse, Terms, spend
+from micro_projects.voting.counting.purse import BudgetState, Terms, spend
 from micro_projects.voting.counting.round_data import Project
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.ties import Tie, TieRule
 
 Try = tuple[list[Project], list[Project]]
 
 
-def ties_that_mattered(standing: Standing, purse: Purse, terms: Terms, group: list[Project]) -> list[Tie]:
+def ties_that_mattered(
+    standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[Project]
+) -> list[Tie]:
     """The reports about `group` (equal scores, in the order used), with `purse` when it began.
 
     In a round the cost decides first and the lot only among equal costs, so one group may give several
@@ -43,7 +45,7 @@ def ties_that_mattered(standing: Standing, purse: Purse, terms: Terms, group: li
     return [_tie(standing, "cost", group, used, first)] if first and not found else found
 
 
-def _lots(standing: Standing, purse: Purse, terms: Terms, group: list[Project]) -> list[Tie]:
+def _lots(standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[Project]) -> list[Tie]:
     """The ties among equal costs, which the public lot decides."""
     found = []
     for _, equal in groupby(group, key=lambda p: p.cost):
@@ -55,7 +57,7 @@ def _lots(standing: Standing, purse: Purse, terms: Terms, group: list[Project]) 
     return found
 
 
-def _others(purse: Purse, terms: Terms, group: list[Project], used: list[Project]) -> Iterator[Try]:
+def _others(purse: BudgetState, terms: Terms, group: list[Project], used: list[Project]) -> Iterator[Try]:
     """Orders that fund others than `used`, with those they fund: each project moved to the front or back."""
     fit = purse.remaining >= sum(project.cost for project in used)
     if fit and len(used) == len(group):
@@ -68,12 +70,12 @@ def _others(purse: Purse, terms: Terms, group: list[Project], used: list[Project
                 yield order, got
 
 
-def _funded(purse: Purse, terms: Terms, order: list[Project]) -> list[Project]:
+def _funded(purse: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
     turns, _ = spend(purse, terms, order)
     return [project for project, turn in zip(order, turns, strict=True) if turn.funded]
 
 
-def _tie(standing: Standing, rule: TieRule, group: list[Project], used: list[Project], other: Try) -> Tie:
+def _tie(standing: ScoredRound, rule: TieRule, group: list[Project], used: list[Project], other: Try) -> Tie:
     lot = standing.ties.lot
     return Tie(
         score=standing.scores[group[0].id],

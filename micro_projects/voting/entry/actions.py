@@ -10,7 +10,7 @@ from micro_projects.db import bulk
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import queries as paper_queries
@@ -33,7 +33,7 @@ def enter(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) ->
     _require_entering(round_)
     sitting = paper_entry_queries.open_pass(round_.id, by.id) or _begin(by, round_, "keyboard", now)
     entry = _enter(by, round_, sitting, serial, marks, now)
-    journal.write(by, "paper.enter", round_.ref, now)
+    journal.write_audit_entry(by, "paper.enter", round_.ref, now)
     return entry
 
 
@@ -50,16 +50,16 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
             raise Refused(against, serial=paper_numbers.serial(serial))
         there.mine.add(serial)
     sitting = write_file(by, round_, lines, now)
-    journal.write(by, "paper.enter_file", round_.ref, now, ballots=len(lines))
+    journal.write_audit_entry(by, "paper.enter_file", round_.ref, now, ballots=len(lines))
     return sitting
 
 
 def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
     """The rows of `enter_file`."""
-    sitting, at = _begin(by, round_, "file", now), bulk.stored(now)
+    sitting, at = _begin(by, round_, "file", now), bulk.encode_instant(now)
     same = (round_.id, sitting.id, by.id, at)
     rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
-    bulk.put(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
+    bulk.insert_rows(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
     sitting.finished_at = now
     db.session.flush()
     return sitting
@@ -76,7 +76,7 @@ def _enter(
     by: Actor, round_: Round, sitting: PaperPass, serial: str, marks: Marks, now: datetime
 ) -> PaperEntry:
     shown = paper_numbers.serial(serial)
-    sheet = found(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=shown)
+    sheet = require_found(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=shown)
     require(not sheet.cancelled, paper_rules.CANCELLED, serial=shown)
     before = paper_entry_queries.entries(round_.id, serial)
     require(all(one.by_id != by.id for one in before), paper_rules.ENTERED_BY_YOU, serial=shown)
@@ -108,7 +108,7 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
     require(shown in ("", newest[0].serial), paper_rules.NOT_NEWEST)
     newest[0].undone_at = now
     db.session.flush()
-    journal.write(by, "paper.undo", round_.ref, now)
+    journal.write_audit_entry(by, "paper.undo", round_.ref, now)
     return newest[0].serial
 
 
@@ -116,11 +116,11 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
     """This sitting is over: its lines are compared and can no longer be taken back. How many they are."""
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
-    sitting = found(paper_entry_queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
+    sitting = require_found(paper_entry_queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
     ballots = paper_entry_queries.count_of(sitting.id)
     sitting.finished_at = now
     db.session.flush()
-    journal.write(by, "paper.finish_pass", round_.ref, now, ballots=ballots)
+    journal.write_audit_entry(by, "paper.finish_pass", round_.ref, now, ballots=ballots)
     return ballots
 
 
@@ -130,11 +130,11 @@ def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
     _require_entering(round_)
     readers = {one.person_id for one in paper_entry_queries.progress(round_.id)}
     require(person_id in readers, paper_rules.NO_OPEN_PASS)
-    sitting = found(paper_entry_queries.open_pass(round_.id, person_id), paper_rules.NO_OPEN_PASS)
+    sitting = require_found(paper_entry_queries.open_pass(round_.id, person_id), paper_rules.NO_OPEN_PASS)
     ballots = paper_entry_queries.count_of(sitting.id)
     sitting.finished_at = now
     db.session.flush()
-    journal.write(by, "paper.close_pass", round_.ref, now, person=person_id, ballots=ballots)
+    journal.write_audit_entry(by, "paper.close_pass", round_.ref, now, person=person_id, ballots=ballots)
 
 
 def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -> None:
@@ -156,7 +156,7 @@ def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -
         )
     )
     db.session.flush()
-    journal.write(by, "paper.settle", round_.ref, now)
+    journal.write_audit_entry(by, "paper.settle", round_.ref, now)
 
 
 def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -> None:
@@ -178,13 +178,13 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
     require(now <= until or because, paper_rules.LATE_BECAUSE, until=until)
     db.session.add(PaperFinish(round_id=round_.id, by_id=by.id, at=now, in_box=in_box, because=because))
     db.session.flush()
-    journal.write(by, "paper.finish", round_.ref, now, in_box=in_box)
+    journal.write_audit_entry(by, "paper.finish", round_.ref, now, in_box=in_box)
     disclose_step(
         round_,
         "round.paper_entered",
         FINISHED,
         now,
-        {"because": own_parts.said(because)} if because else {},
+        {"because": own_parts.mark_user_text(because)} if because else {},
         handed_out=sheets.handed_out,
         used=sheets.used,
         spoiled=sheets.spoiled,

@@ -14,7 +14,7 @@ from datetime import date, time, timedelta
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Kind, Read, Table, kinds, read, read_workbook
-from micro_projects.tables.columns import Written, Wrong
+from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
@@ -65,22 +65,22 @@ class InDoubt(str):
     __slots__ = ()
 
 
-def _serial(value: Value, written: Written) -> str:
+def _serial(value: Value, written: ColumnFormat) -> str:
     typed = _typed(value)
     if kinds.EXPONENT.fullmatch(typed):
-        raise Wrong(kinds.LOST, typed)
+        raise CellError(kinds.LOST, typed)
     typed = re.sub(r"(?<=\d)\.0+$", "", typed)  # a spreadsheet took it for a number
     if typed and not re.fullmatch(r"[\d\s\-‐–—－]+", typed):
-        raise Wrong(WRONG_SERIAL.why, typed)
+        raise CellError(WRONG_SERIAL.why, typed)
     return typed
 
 
-def _marks(value: Value, written: Written) -> str:
+def _marks(value: Value, written: ColumnFormat) -> str:
     typed = _typed(value)
     if isinstance(value, int | float) and value >= 10:
-        raise Wrong(JOINED, typed)
+        raise CellError(JOINED, typed)
     if kinds.is_like_date(typed):
-        raise Wrong(kinds.BECAME_DATE, typed)
+        raise CellError(kinds.BECAME_DATE, typed)
     as_typed = isinstance(value, str) and (written.typed or value.lstrip().startswith("'"))
     return InDoubt(typed) if f"0{typed}" in BY_KEY and typed and not as_typed else typed
 
@@ -88,12 +88,12 @@ def _marks(value: Value, written: Written) -> str:
 def _typed(value: Value) -> str:
     """What was typed, as a text."""
     if isinstance(value, date | time | timedelta):
-        raise Wrong(kinds.BECAME_DATE, value)
+        raise CellError(kinds.BECAME_DATE, value)
     if isinstance(value, bool) or (isinstance(value, float) and not (value.is_integer() and value < 1e9)):
-        raise Wrong(NOT_TEXT, value)
-    typed = text.line(kinds.compact(value) if isinstance(value, float) else str(value)).lstrip("'")
+        raise CellError(NOT_TEXT, value)
+    typed = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value)).lstrip("'")
     if typed.startswith(("=", "@")):
-        raise Wrong(FORMULA, typed)
+        raise CellError(FORMULA, typed)
     return typed[:LONGEST]
 
 

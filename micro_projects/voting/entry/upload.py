@@ -17,8 +17,8 @@ from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper.marks import Marks
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.errors import words
-from micro_projects.web.import_feedback import Shown, shown
+from micro_projects.web.errors import translate_refusal
+from micro_projects.web.import_feedback import ImportPreview, build_preview
 from micro_projects.web.import_feedback import fault as fault_said
 
 _TWICE = N_("票号和第%(other)d行重复。")
@@ -30,7 +30,7 @@ class Checked:
 
     good: list[tuple[str, Marks]]
     faults: list[Fault]
-    shown: Shown | None = None
+    shown: ImportPreview | None = None
 
     def kept(self) -> str:
         """The good lines, to be carried until they are confirmed."""
@@ -59,7 +59,7 @@ def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | 
         if isinstance(row.cells["marks"], paper_table.InDoubt):
             in_doubt.append(str(row.line))
     faults = sorted(faults, key=lambda fault: fault.line)
-    understood = shown(table, paper_table.BALLOTS, told)
+    understood = build_preview(table, paper_table.BALLOTS, told)
     if in_doubt:
         understood.notes.insert(0, _(paper_table.IN_DOUBT) % {"lines": ", ".join(in_doubt)})
     return Checked(good, faults, understood)
@@ -93,7 +93,7 @@ def _with_good_serials(
 
 
 def _fault(row: Row, no: Refusal, facts: dict[str, object]) -> Fault:
-    return Fault(row.line, words(no, facts)[0])
+    return Fault(row.line, translate_refusal(no, facts)[0])
 
 
 said = fault_said

@@ -19,10 +19,10 @@ from micro_projects.voting.paper.rules import BY_KEY, INVALID
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import concurrency_limit, import_feedback
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
-from micro_projects.web.transactions import act
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 500
 """How many bad lines a page shows."""
@@ -52,13 +52,13 @@ def paper_upload_check(code: str) -> Any:
     round_, form = round_for(code, "paper.enter"), UploadForm()
     if "token" not in request.form and not form.validate():
         return _upload(round_, form, None), 422
-    data, file = pending_files.brought(form.file, f"{_purpose(round_)}:file")
-    said = import_feedback.told(paper_table.BALLOTS)
+    data, file = pending_files.read_upload(form.file, f"{_purpose(round_)}:file")
+    said = import_feedback.read_column_choices(paper_table.BALLOTS)
     try:
-        with concurrency_limit.seat():
-            checked = paper_upload.check(round_, me().id, data, said)
+        with concurrency_limit.acquire_slot():
+            checked = paper_upload.check(round_, get_actor().id, data, said)
     except Refused as refused:
-        asked = import_feedback.asked(paper_table.BALLOTS, refused, said)
+        asked = import_feedback.build_column_questions(paper_table.BALLOTS, refused, said)
         return _upload(round_, form, refused, asked, file), refused.refusal.status
     faults = [import_feedback.fault(fault) for fault in checked.faults]
     token = pending_files.keep(checked.kept(), _purpose(round_)) if checked.good else ""
@@ -81,29 +81,29 @@ def paper_upload_confirm(code: str) -> Any:
     """Enter the good lines: all of them, or where one can no longer be entered, none."""
     round_, form = round_for(code, "paper.enter"), ConfirmForm()
     token = form.token.data or ""
-    good = paper_upload.taken(pending_files.take(token, _purpose(round_)))
-    with act() as at:
-        paper_entry_actions.enter_file(me(), round_, good, at)
+    good = paper_upload.taken(pending_files.load_pending_file(token, _purpose(round_)))
+    with begin_write() as at:
+        paper_entry_actions.enter_file(get_actor(), round_, good, at)
     pending_files.drop(token)
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
 def _purpose(round_: Round) -> str:
-    return f"paper:{round_.code}:{me().id}"
+    return f"paper:{round_.code}:{get_actor().id}"
 
 
 def _upload(
     round_: Round,
     form: UploadForm,
     refused: Refused | None,
-    asked: import_feedback.Asked | None = None,
+    asked: import_feedback.ColumnQuestions | None = None,
     file: str = "",
 ) -> Any:
     return page(
         "paper_upload.html",
         round_,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         asked=asked,
         file=file,
         finish=paper_queries.finish(round_.id),

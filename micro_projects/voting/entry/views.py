@@ -23,11 +23,11 @@ from micro_projects.voting.paper.pages import mine, page, round_for, said
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 UNDO = "-"
 """Typed instead of a serial: take back the newest line."""
@@ -64,7 +64,7 @@ def paper_enter(code: str) -> Any:
             return "undone"
         serial = paper_numbers.read_serial(typed)
         require(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=typed[:40])
-        paper_entry_actions.enter(me(), round_, serial, _read(round_, form.marks.data or ""), at)
+        paper_entry_actions.enter(get_actor(), round_, serial, _read(round_, form.marks.data or ""), at)
         return "entered"
 
     return handle_form(
@@ -72,15 +72,15 @@ def paper_enter(code: str) -> Any:
         enter,
         lambda refused: _entry(round_, form, refused),
         lambda done: url_for("voting.paper_entry", code=code, done=done),
-        within=act,
+        within=begin_write,
     )
 
 
 def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
-    sitting = paper_entry_queries.open_pass(round_.id, me().id)
+    sitting = paper_entry_queries.open_pass(round_.id, get_actor().id)
     newest = list(paper_entry_queries.last_of(sitting.id, SHOWN)) if sitting else []
     at_marks = refused is not None and refused.refusal.code in paper_rules.ABOUT_MARKS
-    (form.marks if at_marks else form.serial).errors = lines(refused)
+    (form.marks if at_marks else form.serial).errors = format_refusal_lines(refused)
     return page(
         "paper_entry.html",
         round_,
@@ -111,7 +111,7 @@ def paper_undo(code: str) -> Any:
 
 
 def _undo(round_: Round, at: datetime) -> None:
-    paper_entry_actions.undo(me(), round_, at, shown=request.form.get("newest", ""))
+    paper_entry_actions.undo(get_actor(), round_, at, shown=request.form.get("newest", ""))
 
 
 @bp.post("/rounds/<code>/paper/entry/finish")
@@ -119,8 +119,8 @@ def _undo(round_: Round, at: datetime) -> None:
 def paper_finish_pass(code: str) -> Any:
     """One's sitting is over."""
     round_ = round_for(code, "paper.enter")
-    with act() as at:
-        paper_entry_actions.finish_pass(me(), round_, at)
+    with begin_write() as at:
+        paper_entry_actions.finish_pass(get_actor(), round_, at)
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
@@ -129,8 +129,8 @@ def paper_finish_pass(code: str) -> Any:
 def paper_close_pass(code: str) -> Any:
     """Somebody else's is."""
     round_, whose = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
-    with act() as at:
-        paper_entry_actions.close_pass(me(), round_, whose, at)
+    with begin_write() as at:
+        paper_entry_actions.close_pass(get_actor(), round_, whose, at)
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
@@ -157,7 +157,7 @@ def paper_differences(code: str) -> Any:
         once=paper_entry_queries.read_once(round_.id),
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
-        reader=me().id,
+        reader=get_actor().id,
         may_finish=mine("paper.finish", round_),
     )
 
@@ -177,7 +177,9 @@ def paper_settle(code: str, serial: str) -> Any:
     round_, form = round_for(code, "paper.settle"), SettleForm()
     return handle_form(
         None,
-        lambda at: paper_entry_actions.settle(me(), round_, serial, _read(round_, form.marks.data or ""), at),
+        lambda at: paper_entry_actions.settle(
+            get_actor(), round_, serial, _read(round_, form.marks.data or ""), at
+        ),
         lambda refused: _difference(round_, serial, form, refused),
         url_for("voting.paper_differences", code=code),
     )
@@ -193,8 +195,8 @@ def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused |
         difference=there[0],
         readings=readings,
         form=form,
-        extra=lines(refused),
-        mine=me().id in (there[0].first.by_id, there[0].second.by_id),
+        extra=format_refusal_lines(refused),
+        mine=get_actor().id in (there[0].first.by_id, there[0].second.by_id),
         invalid=[(key, paper_rules.INVALID[reason]) for key, reason in paper_rules.BY_KEY.items()],
     )
 
@@ -217,7 +219,7 @@ def paper_finish_post(code: str) -> Any:
     return handle_form(
         form,
         lambda at: paper_entry_actions.finish(
-            me(), round_, form.in_box.data or 0, form.because.data or "", at
+            get_actor(), round_, form.in_box.data or 0, form.because.data or "", at
         ),
         lambda refused: _finish(round_, form, refused),
         url_for("voting.paper", code=code),
@@ -230,7 +232,7 @@ def _finish(round_: Round, form: FinishForm, refused: Refused | None) -> Any:
         "paper_finish.html",
         round_,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         sheets=paper_queries.account(round_.id),
         entered=paper_queries.entered(round_.id, shown=True),
         until=paper_entry_queries.deadline(round_),

@@ -10,7 +10,7 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -39,7 +39,7 @@ from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 FROZEN = N_(
     "%(place)s%(year)d年第%(number)d轮居民投票已定：%(projects)d个项目，预算%(budget)s，名册%(roll)d人，"
@@ -91,14 +91,18 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
     )
     ready, left = [c.proposal for c in candidates if c.standing.ready], budget_of(cycle)
     _leave_off(by, [c for c in candidates if not c.standing.ready], now, no_list=True)
-    with together():
+    with batch_notifications():
         take_each([p for p in ready if p.state == "on_ballot"], "not_fund", by=by, at=now, holder=rules.COUNT)
         take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now, no_money=True)
         for proposal in ready:
             notifications.no_money(proposal, now, some_left=bool(left))
     if freezing_queries.is_not_repeated(held[-1]):  # these came later: their own entries tell of them
         return
-    words = say(TOO_LITTLE, round=held[-1].code, left=left) if left else say(NO_MONEY, round=held[-1].code)
+    words = (
+        build_message(TOO_LITTLE, round=held[-1].code, left=left)
+        if left
+        else build_message(NO_MONEY, round=held[-1].code)
+    )
     disclose_about(held[-1], rules.NOT_REPEATED, words, at=now, facts={"round": held[-1].code})
     telling.not_repeated(held[-1], now)
 
@@ -161,9 +165,9 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
     db.session.flush()
     _keep(lines)
     enrolment.note(round_, roll)
-    with followers_of([p.id for p in ready]), together():
+    with followers_of([p.id for p in ready]), batch_notifications():
         take_all([p for p in ready if p.state == "advanced"], "ballot", by=by, at=now, round=subject.code)
-    journal.write(
+    journal.write_audit_entry(
         by,
         "round.freeze",
         round_.ref,
@@ -173,7 +177,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
         hash=round_.frozen_hash.hex(),
     )
     calls.emit("round_frozen", "round", round_, by, now)
-    with together():
+    with batch_notifications():
         notifications.on_ballot(ready, round_, now)
     disclose(
         "round.frozen",
@@ -196,7 +200,7 @@ def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime, *, no_list
     facts = {"no_list": True} if no_list else {}
     held = [c for c in others if c.proposal.state == "advanced"]
     out = [c.proposal for c in others if c.proposal.state == "on_ballot"]
-    with together():
+    with batch_notifications():
         take_each([c.proposal for c in held if not c.standing.excluded], "defer", by=by, at=now, **facts)
         excluded = [c.proposal for c in held if c.standing.excluded]
         take_each(excluded, "defer", by=by, at=now, excluded=True, **facts)
@@ -236,7 +240,7 @@ def _keep(lines: Sequence[RoundProject]) -> None:
     """By one statement: the session would send one for each line, to learn its key."""
     columns = "round_id proposal_id code title text_hash place exclusive_group withdrawn official"
     values = attrgetter(*columns.split(), "cost.fen")
-    bulk.put(RoundProject, f"{columns} cost", [values(line) for line in lines])
+    bulk.insert_rows(RoundProject, f"{columns} cost", [values(line) for line in lines])
 
 
 def _round(
@@ -302,10 +306,10 @@ def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence
         "budget": round_.budget,
     }
     if round_.resolve_by == "council":
-        return say(FROZEN_COUNCIL, **facts)
+        return build_message(FROZEN_COUNCIL, **facts)
     frozen_ = IN_HOUSEHOLDS[FROZEN] if round_.unit == "household" else FROZEN
     opens = {"moment": round_.opens_at.isoformat()}
-    return say(frozen_, **facts, roll=round_.roll_size, opens=opens, closes=round_.closes_at)
+    return build_message(frozen_, **facts, roll=round_.roll_size, opens=opens, closes=round_.closes_at)
 
 
 def _loaded(round_: Round) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment, any_of
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import entries_of
@@ -118,7 +118,7 @@ def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
     """Per cycle, by code: everything alive up to the ballot. A few statements, whatever their number."""
     rows = _with_d2(cycle_ids)
     ids = [proposal.id for proposal, *_ in rows]
-    conditions = condition_queries.of(proposal for proposal, *_ in rows)
+    conditions = condition_queries.load_conditions(proposal for proposal, *_ in rows)
     same = _same_text(ids)
     found: dict[int, list[Candidate]] = defaultdict(list)
     for proposal, posted_at, released_at, held, excluded, minuted in rows:
@@ -154,7 +154,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
         .correlate(Proposal)
         .scalar_subquery()
     )
-    against, of = another(NoticeSubject, "against"), another(Notice, "of")
+    against, of = get_alias(NoticeSubject, "against"), get_alias(Notice, "of")
     held = (
         select(func.count())
         .select_from(Objection)

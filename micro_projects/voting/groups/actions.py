@@ -38,7 +38,7 @@ def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: dateti
         ExclusiveMember(group_id=group.id, proposal_id=free[code], ended_at=None) for code in chosen
     )
     db.session.flush()
-    journal.write(by, "ballot.group", cycle.ref, now, number=group.number, proposals=chosen)
+    journal.write_audit_entry(by, "ballot.group", cycle.ref, now, number=group.number, proposals=chosen)
     return group
 
 
@@ -51,4 +51,4 @@ def end(by: Actor, cycle: Cycle, group: ExclusiveGroup, now: datetime) -> None:
         member.ended_at = now
     group.ended_by, group.ended_at = by.id, now
     db.session.flush()
-    journal.write(by, "ballot.ungroup", cycle.ref, now, number=group.number)
+    journal.write_audit_entry(by, "ballot.ungroup", cycle.ref, now, number=group.number)

@@ -10,7 +10,7 @@ from wtforms import SelectChoice, SelectMultipleField, StringField, SubmitField
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.forms import Form, at_most, public, required
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers, required
 
 
 class GroupForm(Form):
@@ -25,7 +25,7 @@ class GroupForm(Form):
     )
     reason = StringField(
         _l("互斥原因"),
-        [required(), at_most(60), public],
+        [required(), at_most(60), reject_personal_numbers],
         description=_l("例如：在同一个地点，或者是同一件事的两种做法。"),
     )
     submit = SubmitField(_l("设为互斥"))

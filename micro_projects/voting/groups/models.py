@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -52,7 +52,7 @@ class ExclusiveMember(Base):
 
 for table in ("exclusive_group", "exclusive_member"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "exclusive_group_fixed",
     "exclusive_group",
     when="UPDATE",
@@ -61,7 +61,7 @@ guard(
         "OR NEW.reason <> OLD.reason OR NEW.made_by <> OLD.made_by OR NEW.made_at <> OLD.made_at"
     ),
 )
-guard(
+add_check_trigger(
     "exclusive_member_fixed",
     "exclusive_member",
     when="UPDATE",
@@ -77,13 +77,13 @@ _FROZEN = (
 _OF_GROUP = "(SELECT cycle_id FROM exclusive_group WHERE id = NEW.group_id)"
 for when in ("INSERT", "UPDATE"):
     name = f"frozen_{when.lower()}"
-    guard(
+    add_check_trigger(
         f"exclusive_group_{name}",
         "exclusive_group",
         when=when,
         sqlite_if=_FROZEN.format(cycle="NEW.cycle_id"),
     )
-    guard(
+    add_check_trigger(
         f"exclusive_member_{name}",
         "exclusive_member",
         when=when,

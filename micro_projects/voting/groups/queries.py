@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from sqlalchemy import ColumnElement, Select, and_, func, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.groups.models import ExclusiveGroup, ExclusiveMember
 from micro_projects.voting.groups.rules import NO_GROUP
@@ -53,8 +53,8 @@ def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
 
 def place_taken() -> ColumnElement[bool]:
     """Of a `Proposal`: another of its group has the group's one place."""
-    own, other = another(ExclusiveMember, "own"), another(ExclusiveMember, "other")
-    rival = another(Proposal, "rival")
+    own, other = get_alias(ExclusiveMember, "own"), get_alias(ExclusiveMember, "other")
+    rival = get_alias(Proposal, "rival")
     query = select(own.group_id).join(other, other.group_id == own.group_id)
     query = query.join(rival, rival.id == other.proposal_id).where(rival.state.in_(TAKEN))
     query = query.where(own.proposal_id == Proposal.id, own.ended_at.is_(None), rival.id != Proposal.id)
@@ -84,7 +84,7 @@ def free(cycle_id: int) -> Sequence[Proposal]:
 def group_or_404(cycle_id: int, number: int) -> ExclusiveGroup:
     """That one of the cycle, ended or not; refused when there is none."""
     query = select(ExclusiveGroup).where(ExclusiveGroup.cycle_id == cycle_id, ExclusiveGroup.number == number)
-    return found(db.session.scalar(query), NO_GROUP)
+    return require_found(db.session.scalar(query), NO_GROUP)
 
 
 def members(group_id: int) -> Sequence[ExclusiveMember]:

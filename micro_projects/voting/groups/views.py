@@ -15,10 +15,10 @@ from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups.forms import GroupForm
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/c/<place>/<int:year>/groups")
@@ -30,7 +30,7 @@ def groups(place: str, year: int) -> Any:
 
 def _own(place: str, year: int) -> Cycle:
     cycle = cycles.cycle(place, year)
-    require(may(me(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
     return cycle
 
 
@@ -43,7 +43,7 @@ def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) ->
         place=places.community(place),
         groups=group_queries.standing(cycle.id),
         frozen=group_queries.is_frozen(cycle.id),
-        refused=lines(refused),
+        refused=format_refusal_lines(refused),
     )
     return (page, refused.refusal.status if refused else 422) if refused or form.errors else page
 
@@ -55,7 +55,7 @@ def make_group(place: str, year: int) -> Any:
     cycle, form = _own(place, year), GroupForm()
     return handle_form(
         form,
-        lambda at: group_actions.make(me(), cycle, form.reason.data, form.proposals.data, at),
+        lambda at: group_actions.make(get_actor(), cycle, form.reason.data, form.proposals.data, at),
         lambda refused: _page(place, cycle, form, refused),
         url_for("voting.groups", place=place, year=year),
     )
@@ -66,6 +66,6 @@ def make_group(place: str, year: int) -> Any:
 def end_group(place: str, year: int, number: int) -> Any:
     """They do not exclude each other after all."""
     cycle = cycles.cycle(place, year)
-    with act() as at:
-        group_actions.end(me(), cycle, group_queries.group_or_404(cycle.id, number), at)
+    with begin_write() as at:
+        group_actions.end(get_actor(), cycle, group_queries.group_or_404(cycle.id, number), at)
     return redirect(url_for("voting.groups", place=place, year=year), 303)

@@ -14,7 +14,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar, add_working_days
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refused, require
@@ -59,7 +59,7 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
         other = people.names([mine.person_id]).get(mine.person_id, "")
         require(mine.person_id == by.id, rules.SEAT_TAKEN, name=other)
         require(mine.confirmed_at is None, rules.CONFIRMED)
-        journal.write(by, "round.show_share", round_.ref, now, seat=seat)
+        journal.write_audit_entry(by, "round.show_share", round_.ref, now, seat=seat)
         return keeper_files.waiting(round_.code, seat)
     require(keeper_queries.seen_by(round_.id, by.id) <= {seat}, rules.ONE_SHARE)
     if keeper_queries.split_of(round_.id) is None:
@@ -68,7 +68,7 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
         db.session.flush()
     share = keeper_files.waiting(round_.code, seat)
     db.session.merge(_taken(by, round_, seat, share, now))
-    journal.write(by, "round.take_share", round_.ref, now, seat=seat)
+    journal.write_audit_entry(by, "round.take_share", round_.ref, now, seat=seat)
     return share
 
 
@@ -102,7 +102,7 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
     for at, word in zip(map(int, mine.asked.split()), typed, strict=True):
         require(keeper_words.read_word(word, at) == share[at - 1], rules.WORDS_DIFFER, at=at)
     mine.confirmed_at = now
-    journal.write(by, "round.confirm_share", round_.ref, now, seat=mine.seat)
+    journal.write_audit_entry(by, "round.confirm_share", round_.ref, now, seat=mine.seat)
     return mine
 
 
@@ -129,7 +129,7 @@ def give_up(by: Actor, round_: Round, now: datetime) -> None:
     assert split is not None
     keeper_files.give_up(round_.code)
     split.given_up_at = now
-    journal.write(by, "round.give_up_key", round_.ref, now)
+    journal.write_audit_entry(by, "round.give_up_key", round_.ref, now)
     _disclose_keepers(round_, "round.keepers", KEPT, taken, now)
 
 
@@ -154,7 +154,7 @@ def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
     require(found.returned_at is None, rules.RETURNED)
     keeper_files.keep_returned(round_.code, found.seat, share)
     found.returned_at, found.returned_by = now, by.id
-    journal.write(by, "round.return_share", round_.ref, now, seat=found.seat)
+    journal.write_audit_entry(by, "round.return_share", round_.ref, now, seat=found.seat)
 
 
 def restore(by: Actor, round_: Round, now: datetime) -> None:
@@ -168,7 +168,7 @@ def restore(by: Actor, round_: Round, now: datetime) -> None:
     assert split is not None and round_.public_key is not None
     keeper_files.restore(round_.code, [share.seat for share in returned], round_.public_key)
     split.restored_at = now
-    journal.write(by, "round.restore_key", round_.ref, now)
+    journal.write_audit_entry(by, "round.restore_key", round_.ref, now)
     _disclose_keepers(round_, "round.key_returned", RETURNED, returned, now)
 
 
@@ -185,7 +185,7 @@ def _disclose_keepers(
         "keepers": [
             {
                 "fingerprint": share.fingerprint.hex(),
-                "name": person(names[share.person_id]),
+                "name": mark_person_name(names[share.person_id]),
                 "role": share.seat,
             }
             for share in shares
@@ -212,7 +212,7 @@ def remind(by: Actor, round_: Round, step: str, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     for seat, people_ in _missing(round_, step, now).items():
         keeper_letters.ask(people_, round_, seat, step, return_by(round_), now)
-    journal.write(by, "round.remind_keepers", round_.ref, now, step=step)
+    journal.write_audit_entry(by, "round.remind_keepers", round_.ref, now, step=step)
 
 
 def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
@@ -221,7 +221,7 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
     missing = _missing(round_, step, now)
     for seat, people_ in missing.items():
         keeper_letters.ask(people_, round_, seat, step, return_by(round_), now)
-    journal.write(by, "round.keepers_late", round_.ref, now, step=step, seats=sorted(missing))
+    journal.write_audit_entry(by, "round.keepers_late", round_.ref, now, step=step, seats=sorted(missing))
     lacking = len(missing) if step == "take" else keeper_words.NEEDED - (keeper_words.SHARES - len(missing))
     machine: dict[str, Any] = {"keepers": [{"role": seat} for seat in missing], "step": step}
     text = LATE_TAKING if step == "take" else LATE_RETURNING

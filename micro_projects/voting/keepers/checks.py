@@ -28,7 +28,12 @@ def keepers() -> Iterator[Finding]:
         given_up = split is not None and split.given_up_at is not None
         if round_.state not in ("frozen", "void") and not given_up:
             yield Finding(SECRECY, f"round {round_.code}: it opened while the server had its keepers' key")
-        if split is not None and given_up and split.restored_at is None and round_keys.is_kept(round_.code):
+        if (
+            split is not None
+            and given_up
+            and split.restored_at is None
+            and round_keys.has_private_key(round_.code)
+        ):
             yield Finding(
                 SECRECY, f"round {round_.code}: its keepers have the key, yet the server has it too"
             )

@@ -24,7 +24,7 @@ GONE = Refusal(
 
 def split(code: str) -> dict[str, Share]:
     """Split the round's key; each seat's share waits in a file of its own."""
-    require(round_keys.is_kept(code), GONE)
+    require(round_keys.has_private_key(code), GONE)
     shares = dict(zip(SEATS, keeper_words.split(bytes(round_keys.private(code))), strict=True))
     for seat, share in shares.items():
         _keep(code, seat, WAITING, share)
@@ -58,19 +58,19 @@ def is_back(code: str, seat: str) -> bool:
 
 def restore(code: str, seats: list[str], public_key: bytes) -> None:
     """Make the key again from the shares of `seats`; the shares' files go. ValueError when it is not the round's."""
-    if not round_keys.is_kept(code):
+    if not round_keys.has_private_key(code):
         shares = [_read(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
         require(len(shares) >= keeper_words.NEEDED, GONE)
         key = PrivateKey(keeper_words.combine(shares[: keeper_words.NEEDED]))
         if bytes(key.public_key) != public_key:
             raise ValueError("the shares make another round's key")
-        atomic_file.keep(round_keys.path(code), key.encode())
+        atomic_file.write_atomically(round_keys.path(code), key.encode())
     for seat in SEATS:
         atomic_file.shred(round_keys.path(code, f"{seat}.{RETURNED}"))
 
 
 def _keep(code: str, seat: str, what: str, share: Share) -> None:
-    atomic_file.keep(
+    atomic_file.write_atomically(
         round_keys.path(code, f"{seat}.{what}"), " ".join(keeper_words.words(share)).encode("ascii")
     )
 

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Unique
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -57,10 +57,10 @@ class KeyShare(Base):
 for table in ("key_split", "key_share"):
     never_deleted(table)
 _STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
-guard("key_split_frozen", "key_split", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
-guard("key_share_frozen", "key_share", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
+add_check_trigger("key_split_frozen", "key_split", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
+add_check_trigger("key_share_frozen", "key_share", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
 # Given up only once all three have theirs on paper; had again only after the roots of closing, from two.
-guard(
+add_check_trigger(
     "key_split_given_up",
     "key_split",
     when="UPDATE",
@@ -75,7 +75,7 @@ guard(
     ),
 )
 # A share changes hands only until it is on its keeper's paper.
-guard(
+add_check_trigger(
     "key_share_fixed",
     "key_share",
     when="UPDATE",
@@ -87,7 +87,7 @@ guard(
     ),
 )
 # No share comes back while a ballot can still be cast or before the roots stand in the log.
-guard(
+add_check_trigger(
     "key_share_early",
     "key_share",
     when="UPDATE",
@@ -97,7 +97,7 @@ guard(
     ),
 )
 # A round with keepers does not open while the server could.
-guard(
+add_check_trigger(
     "round_keepers",
     "round",
     when="UPDATE",

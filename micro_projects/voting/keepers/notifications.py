@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 TAKE = N_(
     "%(round)s的开票钥匙要分给三个人保管，请您领取一份，写在纸上并核对。三份都核对好，才能在%(opens)s开始投票。"
@@ -21,8 +21,8 @@ def ask(
 ) -> None:
     """To those who hold a seat."""
     text = (
-        say(TAKE, round=round_.code, opens={"moment": round_.opens_at.isoformat()}, late_too=True)
+        build_message(TAKE, round=round_.code, opens={"moment": round_.opens_at.isoformat()}, late_too=True)
         if step == "take"
-        else say(GIVE_BACK, round=round_.code, until=until, late_too=True)
+        else build_message(GIVE_BACK, round=round_.code, until=until, late_too=True)
     )
-    send(people, text, f"/rounds/{round_.code}/key", now, at_once=True)
+    send_notification(people, text, f"/rounds/{round_.code}/key", now, at_once=True)

@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.keepers import rules as keeper_rules
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
@@ -31,7 +31,7 @@ def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
     down = -(-len(listed) // ACROSS)
     rows = [[cell for part in listed[row::down] for cell in _cell(part)] for row in range(down)]
     columns = [(_("序"), "text"), (_("词"), "text"), (_("数字"), "text")] * ACROSS
-    closes = last_minute(closing(round_, now))
+    closes = last_minute(get_closing_time(round_, now))
     office = queries.place_of(round_).name
     return Document(
         _("开票钥匙份额：%(seat)s", seat=_(keeper_rules.SEATS[seat])),

@@ -108,7 +108,7 @@ def late_days(round_: Round, now: datetime | None = None) -> int:
     )
 
 
-def closing(round_: Round, now: datetime) -> datetime:
+def get_closing_time(round_: Round, now: datetime) -> datetime:
     """When the round closes; while it waits for late keepers, when it does at the earliest."""
     late = round_.state == "frozen" and now > round_.opens_at
     return round_.closes_at + timedelta(days=late_days(round_, now) if late else 0)

@@ -15,15 +15,15 @@ from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.keepers import printing as keeper_printing
 from micro_projects.voting.keepers.forms import ConfirmForm, ReturnForm
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import words
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 bp.add_app_template_global(secrecy.describe_secrecy)
 
@@ -43,7 +43,7 @@ def key(code: str) -> Any:
 
 
 def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
-    page = keeper_pages.page(round_, me_or_none(), now())
+    page = keeper_pages.page(round_, get_actor_or_none(), now())
     shown = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
     if page.asked:
         for field, at in zip(
@@ -54,44 +54,46 @@ def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
         "voting/keeper.html",
         round=round_,
         page=page,
-        closes=closing(round_, now()),
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        closes=get_closing_time(round_, now()),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         **shown,
     )
-    return ballot_pages.unkept(made, refused.refusal.status if refused else 200)
+    return ballot_pages.build_uncached_response(made, refused.refusal.status if refused else 200)
 
 
 @bp.post("/rounds/<code>/key/<seat>")
 @allow("round.take_share")
 def take(code: str, seat: str) -> Any:
     """The words of one's share, in the answer."""
-    round_, by = queries.round_or_404(code), me()
+    round_, by = queries.round_or_404(code), get_actor()
     try:
-        with act() as at:
+        with begin_write() as at:
             share = keeper_actions.take(by, round_, seat, at)
     except Refused as refused:
         return _page(round_, refused)
     page = keeper_pages.words(round_, seat, share)
-    return ballot_pages.unkept(render_template("voting/keeper_words.html", round=round_, page=page))
+    return ballot_pages.build_uncached_response(
+        render_template("voting/keeper_words.html", round=round_, page=page)
+    )
 
 
 @bp.post("/rounds/<code>/key/<seat>/sheet")
 @allow("round.take_share")
 def sheet(code: str, seat: str) -> Any:
     """The same on paper."""
-    round_, by = queries.round_or_404(code), me()
-    with act() as at:
+    round_, by = queries.round_or_404(code), get_actor()
+    with begin_write() as at:
         share = keeper_actions.take(by, round_, seat, at)
-    answer = documents.printed(lambda: keeper_printing.sheet(round_, seat, share, at), f"{code}-key")
+    answer = documents.send_pdf(lambda: keeper_printing.sheet(round_, seat, share, at), f"{code}-key")
     answer.headers.pop("ETag", None)
-    return ballot_pages.unkept(answer)
+    return ballot_pages.build_uncached_response(answer)
 
 
 @bp.post("/rounds/<code>/key/confirm")
 @allow("round.take_share")
 def confirm(code: str) -> Any:
     """Two words show that it is on paper."""
-    round_, form, by = queries.round_or_404(code), ConfirmForm(), me()
+    round_, form, by = queries.round_or_404(code), ConfirmForm(), get_actor()
 
     def confirmed(seat: str) -> str:
         keeper_actions.forget(round_, seat)
@@ -102,7 +104,7 @@ def confirm(code: str) -> Any:
         lambda at: keeper_actions.confirm(by, round_, (form.first.data, form.second.data), at).seat,
         lambda refused: _page(round_, refused, confirm_form=form),
         confirmed,
-        within=act,
+        within=begin_write,
     )
 
 
@@ -110,7 +112,7 @@ def confirm(code: str) -> Any:
 @allow("round.return_share")
 def give_back(code: str) -> Any:
     """After closing."""
-    round_, form, by = queries.round_or_404(code), ReturnForm(), me()
+    round_, form, by = queries.round_or_404(code), ReturnForm(), get_actor()
     return handle_form(
         form,
         lambda at: keeper_actions.give_back(by, round_, form.words.data, at),

@@ -13,7 +13,7 @@ from typing import Any
 from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.community.places import queries as places
 from micro_projects.db import bulk
@@ -102,7 +102,7 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
     require(round_.ballots is None and found.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
     _put(round_.id, found.records)
     round_.invalid, round_.ballots = found.invalid, len(found.records)
-    journal.write(by, "round.unseal", round_.ref, now, ballots=len(found.records))
+    journal.write_audit_entry(by, "round.unseal", round_.ref, now, ballots=len(found.records))
     if found.sealed <= AT_ONCE:
         finish_opening(by, round_, now)
 
@@ -141,7 +141,7 @@ def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
 
 def _put(round_id: int, made: Sequence[Record]) -> None:
     db.session.flush()
-    bulk.put(CastVoteRecord, "round_id id content", [(round_id, *one) for one in made])
+    bulk.insert_rows(CastVoteRecord, "round_id id content", [(round_id, *one) for one in made])
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,13 +194,13 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
         return
     lines = keep_result(round_, counted, result.explanations)
     check(round_, result.votes)
-    journal.move(
+    journal.apply_transition(
         round_, MACHINE, "count", by=by, at=now, ballots=round_.ballots, winners=len(counted.winners)
     )
     funded = {
         line.proposal_id: line.code in counted.winners for line in lines if line.proposal_id is not None
     }
-    with followers_of(funded), together():
+    with followers_of(funded), batch_notifications():
         proposals = queries.proposals_of(round_.id)
         for wins in (True, False):
             _resolve(by, [one for one in proposals if funded[one.id] == wins], wins, round_, now)
@@ -312,4 +312,4 @@ def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int
     round_keys.note_end(round_)
     round_keys.destroy(round_.code)
     round_.key_destroyed_at = now
-    journal.write(by, "round.destroy_key", round_.ref, now)
+    journal.write_audit_entry(by, "round.destroy_key", round_.ref, now)

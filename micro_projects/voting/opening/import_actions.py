@@ -39,7 +39,7 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.record_content import Content
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
-from micro_projects.web.converters import whole
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.formatting import ZONE
 
 IMPORTED = N_("导入已公布的投票%(title)s：选票%(ballots)d张，项目%(projects)d个，按规则%(rule)s重新计票。")
@@ -129,7 +129,7 @@ def begin(place: Place, counted: FileCount, now: datetime) -> Round:
 def show(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
     """Everything is stored: it is a counted round from now on."""
     permit(by, "round.import", round_.place_id, round_.path)
-    journal.move(round_, MACHINE, "bring_in", by=by, at=now, digest=counted.file.digest)
+    journal.apply_transition(round_, MACHINE, "bring_in", by=by, at=now, digest=counted.file.digest)
     disclose_step(
         round_,
         "round.imported",
@@ -160,7 +160,7 @@ def _round(place: Place, counted: FileCount, now: datetime) -> Round:
         state_since=now,
         number=number,
         imported=True,
-        title=text.line(meta.get("description", "")) or subject.code,
+        title=text.clean_line(meta.get("description", "")) or subject.code,
         currency=meta.get("currency") or "CNY",
         form=_form(counted),
         most=_most(meta, len(counted.file.published)),
@@ -272,7 +272,7 @@ def _text(value: Number | None) -> str | None:
 
 
 def _most(meta: dict[str, str], projects: int) -> int:
-    return whole(meta.get("max_length", "")) or projects
+    return parse_integer(meta.get("max_length", "")) or projects
 
 
 def _dates(meta: dict[str, str]) -> tuple[datetime, datetime]:

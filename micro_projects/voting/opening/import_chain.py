@@ -25,7 +25,7 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, Tally
 from micro_projects.voting.rounds.record_content import Content
 from micro_projects.web.access import permit
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 LOT = 1000
 """Ballots in one act."""
@@ -42,15 +42,15 @@ def bring_in(
     done = every - len(missing)
     for start in range(0, len(missing), LOT):
         lot = missing[start : start + LOT]
-        with act():
+        with begin_write():
             count_actions.keep_records(queries.by_id(key), lot)
         done += len(lot)
         report(done, every)
-    with act():
+    with begin_write():
         if not _has_result(key):
             count_actions.keep_result(queries.by_id(key), found.counted, found.explanations)
     count_actions.check(queries.by_id(key))  # records and tally are never changed: no lock is needed
-    with act() as now:
+    with begin_write() as now:
         round_ = queries.by_id(key)
         import_actions.show(by, round_, counted, now)
     return round_
@@ -58,7 +58,7 @@ def bring_in(
 
 def _begun(by: Actor, place: Place, counted: FileCount) -> int:
     """The round without its ballots; the one that the same file began before."""
-    with act() as now:
+    with begin_write() as now:
         permit(by, "round.import", place.id, place.path)
         there = queries.half_imported(place.id, bytes.fromhex(counted.file.digest))
         return there.id if there else import_actions.begin(place, counted, now).id

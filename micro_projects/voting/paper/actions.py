@@ -11,7 +11,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import notifications as paper_letters
 from micro_projects.voting.paper import numbers as paper_numbers
@@ -37,7 +37,9 @@ def hand_out(
     require(purpose in paper_rules.PURPOSES, paper_rules.NOT_A_HOLDER)
     require(to_id in paper_sheet_queries.workers(round_, now), paper_rules.NOT_A_HOLDER)
     issue = write_issue(by, round_, first, last, purpose, to_id, now)
-    journal.write(by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose)
+    journal.write_audit_entry(
+        by, "paper.hand_out", round_.ref, now, to=to_id, first=first, last=last, purpose=purpose
+    )
     return issue
 
 
@@ -67,7 +69,7 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     permit(by, "paper.hand_in", round_.place_id, round_.path)
     require("paper" in round_.channels.split(), paper_rules.NO_PAPER)
     stub = _stub(round_, number)
-    voter = found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
+    voter = require_found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
     mine = queries.mine(round_.id, voter)
     if mine.channel == "paper" and stub.ended == "used" and press and stub.press == press:
         return False
@@ -77,7 +79,7 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     casting.hand_in(round_, voter, now)
     stub.ended, stub.press = "used", press
     db.session.flush()
-    journal.write(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
+    journal.write_audit_entry(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
     paper_letters.handed_in(households.people_of(round_.id, [voter]), round_, now)
     return mine.channel is not None
 
@@ -93,7 +95,7 @@ def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> 
         _cancel(round_, serial)
     stub.ended = "spoiled"
     db.session.flush()
-    journal.write(by, "paper.spoil", round_.ref, now, stub=number)
+    journal.write_audit_entry(by, "paper.spoil", round_.ref, now, stub=number)
 
 
 def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) -> int:
@@ -106,7 +108,7 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
     back = db.session.scalars(select(func.count()).where(out)).one()
     require(back, paper_rules.RETURN_NONE)
     db.session.execute(update(PaperStub).where(out).values(ended="returned"))
-    journal.write(by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=back)
+    journal.write_audit_entry(by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=back)
     return back
 
 
@@ -116,7 +118,7 @@ def _between(round_: Round, first: int, last: int) -> ColumnElement[bool]:
 
 def _stub(round_: Round, number: int) -> PaperStub:
     shown = paper_numbers.stub(number)
-    return found(db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=shown)
+    return require_found(db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=shown)
 
 
 def _require_out(stub: PaperStub) -> None:

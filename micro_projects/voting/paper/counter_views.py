@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import request, url_for
 
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.paper import actions as paper_actions
 from micro_projects.voting.paper import numbers as paper_numbers
@@ -18,10 +18,10 @@ from micro_projects.voting.paper.forms import FindForm, HandInForm
 from micro_projects.voting.paper.pages import page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/rounds/<code>/paper/hand-in")
@@ -51,9 +51,9 @@ def paper_hand_in(code: str) -> Any:
     chosen = request.form.get("voter", "")
 
     def hand_in(at: datetime) -> bool:
-        entry = found(paper_sheet_queries.voter(round_, chosen), paper_rules.NO_ENTRY)
+        entry = require_found(paper_sheet_queries.voter(round_, chosen), paper_rules.NO_ENTRY)
         number = paper_numbers.read_stub(form.stub.data or "", round_.code)
-        return paper_actions.hand_in(me(), round_, entry, number, form.press.data or "", at)
+        return paper_actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
     def page(refused: Refused | None) -> Any:
         there = paper_sheet_queries.find_voters(round_, find.who.data or "")
@@ -66,7 +66,7 @@ def paper_hand_in(code: str) -> Any:
         lambda cancelled: url_for(
             "voting.paper_counter", code=code, done="cancelled" if cancelled else "new"
         ),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -88,7 +88,7 @@ def _counter(
         most_found=paper_sheet_queries.MOST_FOUND,
         chosen=chosen,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         handed_in=paper_sheet_queries.handed_in(round_.id),
         done=request.args.get("done", ""),
     )

@@ -15,7 +15,7 @@ from wtforms import (
 )
 
 from micro_projects.voting.paper.rules import PURPOSES
-from micro_projects.web.forms import FileOrRows, Form, at_most, chosen, pasted_rows, required
+from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, require_choice, required
 
 
 class OrderForm(Form):
@@ -94,7 +94,7 @@ class FinishForm(Form):
 
     in_box = IntegerField(
         _l("票箱内选票张数"),
-        [chosen(_l("请填写张数。"))],
+        [require_choice(_l("请填写张数。"))],
         description=_l("请把选票再数一遍，按数出来的填，不要照抄录入的张数。"),
     )
     because = TextAreaField(

@@ -9,8 +9,8 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.indexes import by_thousands
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.indexes import limit_column_statistics
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 _VALID_OR_NOT = "(content = '') <> (reason = '')"
@@ -201,10 +201,10 @@ class PaperFinish(Base):
     """Why it took longer than the round's working days; empty when it did not."""
 
 
-by_thousands(
+limit_column_statistics(
     PaperSerial.round_id, PaperSerial.run_id, PaperStub.round_id, PaperStub.run_id, PaperStub.issue_id
 )
-by_thousands(PaperEntry.round_id, PaperEntry.pass_id, PaperSettlement.round_id)
+limit_column_statistics(PaperEntry.round_id, PaperEntry.pass_id, PaperSettlement.round_id)
 
 for table in ("paper_issue", "paper_settlement", "paper_finish"):
     append_only(table)
@@ -216,8 +216,8 @@ _BEFORE_CLOSING = f"{_STATE} NOT IN ('frozen','open')"
 _NOT_ENTERING = f"{_STATE} <> 'entering'"
 _FINISHED = "EXISTS (SELECT 1 FROM paper_finish f WHERE f.round_id = NEW.round_id)"
 
-guard("paper_run_before", "paper_run", when="INSERT", sqlite_if=_BEFORE_CLOSING)
-guard(
+add_check_trigger("paper_run_before", "paper_run", when="INSERT", sqlite_if=_BEFORE_CLOSING)
+add_check_trigger(
     "paper_run_fixed",
     "paper_run",
     when="UPDATE",
@@ -230,35 +230,35 @@ _RUN_OVER = (
     "(SELECT counted_at IS NOT NULL OR given_up_at IS NOT NULL FROM paper_run r WHERE r.id = NEW.run_id)"
 )
 # A serial is drawn for a run that is being printed, is never another, and goes only while its run is not counted.
-guard(
+add_check_trigger(
     "paper_serial_drawn",
     "paper_serial",
     when="INSERT",
     sqlite_if=f"{_BEFORE_CLOSING} OR NEW.run_id IS NULL OR NEW.cancelled OR {_RUN_OVER}",
 )
-guard(
+add_check_trigger(
     "paper_serial_fixed",
     "paper_serial",
     when="UPDATE",
     sqlite_if="NEW.serial <> OLD.serial OR NEW.round_id <> OLD.round_id OR NEW.run_id IS NOT NULL "
     "OR (OLD.cancelled AND NOT NEW.cancelled)",
 )
-guard("paper_serial_stays", "paper_serial", when="DELETE", sqlite_if="OLD.run_id IS NULL")
+add_check_trigger("paper_serial_stays", "paper_serial", when="DELETE", sqlite_if="OLD.run_id IS NULL")
 _ENTERED = (
     "EXISTS (SELECT 1 FROM paper_entry e WHERE e.round_id = NEW.round_id AND e.serial = NEW.serial "
     "AND e.undone_at IS NULL)"
 )
-guard(
+add_check_trigger(
     "paper_serial_entered",
     "paper_serial",
     when="UPDATE",
     sqlite_if=f"NEW.cancelled AND NOT OLD.cancelled AND {_ENTERED}",
 )
 # Sheets are handed out once and end once: used only while open.
-guard(
+add_check_trigger(
     "paper_stub_begins", "paper_stub", when="INSERT", sqlite_if="NEW.issue_id IS NOT NULL OR NEW.ended <> ''"
 )
-guard(
+add_check_trigger(
     "paper_stub_once",
     "paper_stub",
     when="UPDATE",
@@ -266,7 +266,7 @@ guard(
     "OR OLD.ended <> '' OR (OLD.issue_id IS NOT NULL AND NEW.issue_id <> OLD.issue_id) "
     f"OR {_STATE} NOT IN ('frozen','open','closed','entering')",
 )
-guard(
+add_check_trigger(
     "paper_stub_used",
     "paper_stub",
     when="UPDATE",
@@ -282,22 +282,24 @@ _SERIAL_OUT = (
     "WHERE s.round_id = NEW.round_id AND s.serial = NEW.serial)"
 )
 _PASS_OVER = "(SELECT finished_at IS NOT NULL FROM paper_pass p WHERE p.id = NEW.pass_id)"
-guard("paper_pass_entering", "paper_pass", when="INSERT", sqlite_if=f"{_NOT_ENTERING} OR {_FINISHED}")
-guard(
+add_check_trigger(
+    "paper_pass_entering", "paper_pass", when="INSERT", sqlite_if=f"{_NOT_ENTERING} OR {_FINISHED}"
+)
+add_check_trigger(
     "paper_pass_once",
     "paper_pass",
     when="UPDATE",
     sqlite_if="OLD.finished_at IS NOT NULL OR NEW.by_id <> OLD.by_id OR NEW.round_id <> OLD.round_id "
     "OR NEW.way <> OLD.way",
 )
-guard(
+add_check_trigger(
     "paper_entry_allowed",
     "paper_entry",
     when="INSERT",
     sqlite_if=f"{_NOT_ENTERING} OR {_FINISHED} OR {_OTHERS} >= 2 OR {_SERIAL_OUT} OR NEW.undone_at IS NOT NULL "
     f"OR {_PASS_OVER}",
 )
-guard(
+add_check_trigger(
     "paper_entry_undone",
     "paper_entry",
     when="UPDATE",
@@ -311,7 +313,7 @@ _OF_BOTH = (
     "FROM paper_entry e JOIN paper_pass p ON p.id = e.pass_id WHERE e.round_id = NEW.round_id "
     "AND e.serial = NEW.serial AND e.undone_at IS NULL"
 )
-guard(
+add_check_trigger(
     "paper_settlement_third",
     "paper_settlement",
     when="INSERT",
@@ -320,4 +322,4 @@ guard(
     f"OR (SELECT COUNT(*) {_OF_BOTH} AND e.by_id = NEW.by_id) > 0 "
     f"OR (SELECT COUNT(DISTINCT e.content || e.reason) {_OF_BOTH}) < 2",
 )
-guard("paper_finish_entering", "paper_finish", when="INSERT", sqlite_if=_NOT_ENTERING)
+add_check_trigger("paper_finish_entering", "paper_finish", when="INSERT", sqlite_if=_NOT_ENTERING)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 HANDED_IN = N_(
     "%(round)s：窗口登记了您交来的纸质选票，之前在网上投的（如果有）已经作废。如果您没有交过，请马上到社区服务窗口核对。"
@@ -22,4 +22,6 @@ HANDED_IN_HOME = N_(
 def handed_in(people: Sequence[int], round_: Round, now: datetime) -> None:
     """To the voter, or everybody of the household that has the vote, at once."""
     text = HANDED_IN_HOME if round_.unit == "household" else HANDED_IN
-    send(people, say(text, round=round_.code), f"/rounds/{round_.code}/recorded", now, at_once=True)
+    send_notification(
+        people, build_message(text, round=round_.code), f"/rounds/{round_.code}/recorded", now, at_once=True
+    )

@@ -16,20 +16,20 @@ from micro_projects.voting.paper.marks import Marks, shown
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import NOT_ALLOWED, may
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 
 
 def round_for(code: str, act: str) -> Round:
     """The round, when I may do `act` in its community and it has paper; refused otherwise."""
     round_ = queries.round_or_404(code)
-    require(may(me(), act, round_.place_id, round_.path), NOT_ALLOWED)
+    require(may(get_actor(), act, round_.place_id, round_.path), NOT_ALLOWED)
     require("paper" in round_.channels.split() and not round_.imported, paper_rules.NO_PAPER)
     return round_
 
 
 def mine(act: str, round_: Round) -> bool:
     """Whether I may do `act` in the round's community."""
-    return may(me(), act, round_.place_id, round_.path)
+    return may(get_actor(), act, round_.place_id, round_.path)
 
 
 def page(template: str, round_: Round, **shown_: Any) -> str:

@@ -13,15 +13,15 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round, RoundProject
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.i18n.locale import binding
-from micro_projects.web.pdf.render import drawn_code, typeset
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 HOW = {
     "approval": N_("最多选%(most)s项：在要选的项目前面的方框里打勾。"),
@@ -40,9 +40,9 @@ MARK = {"approval": N_("选"), "budgeted": N_("选"), "ranked": N_("位次"), "p
 
 def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetime) -> bytes:
     """The PDF of one run, its serials dealt out to its stubs at random. Slow: never inside an act."""
-    with binding():
+    with force_chinese():
         data = _data(round_, run, serials, dated)
-    with seat():
+    with acquire_slot():
         return typeset("ballots", data, dated=dated)
 
 
@@ -69,7 +69,7 @@ def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -
             _(
                 "项目的排列次序每张选票都不同，号码不变。填好后对折，交到社区服务窗口：剪下上面的存根登记，"
                 "选票由您自己投进票箱。%(closes)s截止。",
-                closes=last_minute(closing(round_, now)),
+                closes=last_minute(get_closing_time(round_, now)),
             )
         ),
         "columns": [str(_(MARK[round_.form])), str(_("号码")), str(_("项目")), str(_("费用"))],
@@ -83,7 +83,7 @@ def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -
         "sheets": [
             {
                 "stub": paper_numbers.stub(number),
-                "qr": drawn_code(paper_numbers.code_of(round_.code, number)),
+                "qr": draw_qr_code(paper_numbers.code_of(round_.code, number)),
                 "serial": paper_numbers.serial(dealt[n]),
                 "rows": [_row(line) for line in chance.sample(lines, len(lines))],
             }

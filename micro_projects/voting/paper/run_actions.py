@@ -47,7 +47,7 @@ def order(by: Actor, round_: Round, sheets: int, now: datetime) -> list[PaperRun
     ]
     db.session.add_all(ordered)
     db.session.flush()
-    journal.write(by, "paper.order", round_.ref, now, sheets=sheets, first=first)
+    journal.write_audit_entry(by, "paper.order", round_.ref, now, sheets=sheets, first=first)
     return ordered
 
 
@@ -60,8 +60,8 @@ def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], n
     run.printed_at, run.salt = now, os.urandom(32)
     db.session.flush()
     rows = [(round_.id, one, run.id, False) for one in sorted(serials)]
-    bulk.put(PaperSerial, "round_id serial run_id cancelled", rows)
-    journal.write(by, "paper.print", round_.ref, now, run=run.number, sheets=run.sheets)
+    bulk.insert_rows(PaperSerial, "round_id serial run_id cancelled", rows)
+    journal.write_audit_entry(by, "paper.print", round_.ref, now, run=run.number, sheets=run.sheets)
 
 
 def require_printable(round_: Round, run: PaperRun) -> None:
@@ -82,11 +82,11 @@ def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
         .values(run_id=None)
     )
     rows = [(round_.id, number, run.id, "", "") for number in range(run.first, run.last + 1)]
-    bulk.put(PaperStub, "round_id number run_id ended press", rows)
+    bulk.insert_rows(PaperStub, "round_id number run_id ended press", rows)
     known = paper_sheet_queries.serials(round_.id)
     run.counted_at, run.counted_by, run.serials_hash = now, by.id, serials_hash(run.salt or b"", known)
     db.session.flush()
-    journal.write(by, "paper.count", round_.ref, now, run=run.number, sheets=run.sheets)
+    journal.write_audit_entry(by, "paper.count", round_.ref, now, run=run.number, sheets=run.sheets)
     disclose_step(
         round_,
         "round.paper_printed",
@@ -115,7 +115,7 @@ def give_up(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
     )
     run.given_up_at = now
     db.session.flush()
-    journal.write(by, "paper.give_up", round_.ref, now, run=run.number, sheets=run.sheets)
+    journal.write_audit_entry(by, "paper.give_up", round_.ref, now, run=run.number, sheets=run.sheets)
 
 
 def _require_before_closing(round_: Round) -> None:

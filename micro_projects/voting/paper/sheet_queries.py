@@ -13,9 +13,9 @@ from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll.households import ways_of
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import N_, Refusal, found
+from micro_projects.kernel.refusal import N_, Refusal, require_found
 from micro_projects.tables.kinds import compact
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperIssue, PaperRun, PaperSerial, PaperStub
@@ -41,7 +41,7 @@ def _select_runs(round_id: int) -> Select[PaperRun]:
 def run_or_404(round_id: int, number: int) -> PaperRun:
     """One run."""
     query = select(PaperRun).where(PaperRun.round_id == round_id, PaperRun.number == number)
-    return found(db.session.scalar(query), NO_RUN)
+    return require_found(db.session.scalar(query), NO_RUN)
 
 
 def serials(round_id: int) -> list[str]:
@@ -162,7 +162,7 @@ class Found(NamedTuple):
 def find_voters(round_: Round, typed: str) -> list[Found]:
     """Those of the roll with this number of a document or telephone, of this household, or of this entry."""
     enrolment.require_whole(round_)
-    grid, person = another(Place, "grid"), another(Person, "person")
+    grid, person = get_alias(Place, "grid"), get_alias(Person, "person")
     own = row_of(round_.id, RollEntry.id)
     query = (
         select(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.paper import printing as paper_printing
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
@@ -30,7 +30,7 @@ def specimen(round_: Round) -> Document:
     place = queries.place_of(round_)
     lines = [line for line in queries.projects(round_.id) if not line.withdrawn]
     facts = {"most": round_.most, "budget": round_.budget, "points": round_.points}
-    closes = closing(round_, now())
+    closes = get_closing_time(round_, now())
     columns = [
         (_(paper_printing.MARK[round_.form]), "text"),
         (_("项目"), "text"),

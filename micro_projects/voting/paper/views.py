@@ -23,11 +23,11 @@ from micro_projects.voting.paper.models import PaperRun
 from micro_projects.voting.paper.pages import mine, page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, pressed
+from micro_projects.web.transactions import begin_form_write, begin_write
 
 
 @bp.get("/rounds/<code>/paper")
@@ -42,7 +42,7 @@ def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
         "paper.html",
         round_,
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         sheets=paper_queries.account(round_.id),
         runs=paper_sheet_queries.runs(round_.id),
         by_run=paper_sheet_queries.by_run(round_.id),
@@ -69,7 +69,7 @@ def paper_order(code: str) -> Any:
     round_, form = round_for(code, "paper.print"), OrderForm()
     return handle_form(
         form,
-        lambda at: paper_run_actions.order(me(), round_, form.sheets.data or 0, at),
+        lambda at: paper_run_actions.order(get_actor(), round_, form.sheets.data or 0, at),
         lambda refused: _home(round_, form, refused),
         lambda runs: url_for("voting.paper_run", code=code, number=runs[0].number),
     )
@@ -97,8 +97,8 @@ def paper_print(code: str, number: int) -> Any:
     paper_run_actions.require_printable(round_, run)
     serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(round_.id))
     made = paper_printing.printed(round_, run, serials, now())
-    with act() as at:
-        paper_run_actions.print_run(me(), round_, run, serials, at)
+    with begin_write() as at:
+        paper_run_actions.print_run(get_actor(), round_, run, serials, at)
     return code_printing.sent(made, f"{code}-{number}")
 
 
@@ -108,7 +108,7 @@ def paper_count(code: str, number: int) -> Any:
     """The sheets are there: disclosed how many, with the fingerprint of every serial."""
     round_, run = _run(code, number)
     with publish() as at:
-        paper_run_actions.count_run(me(), round_, run, at)
+        paper_run_actions.count_run(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper_stacks", code=code), 303)
 
 
@@ -117,8 +117,8 @@ def paper_count(code: str, number: int) -> Any:
 def paper_give_up(code: str, number: int) -> Any:
     """Printing went wrong."""
     round_, run = _run(code, number)
-    with pressed() as at:
-        paper_run_actions.give_up(me(), round_, run, at)
+    with begin_form_write() as at:
+        paper_run_actions.give_up(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper", code=code), 303)
 
 
@@ -138,13 +138,13 @@ def _stacks(round_: Round, sent: dict[str, Any], refused: Refused | None) -> Any
     workers = paper_sheet_queries.workers(round_, now())
     shown["stack"].to.choices = list(workers.items())
     if "stack" not in sent:
-        shown["stack"].to.data = me().id
+        shown["stack"].to.data = get_actor().id
     return page(
         "paper_stacks.html",
         round_,
         **shown,
         sent=next(iter(sent), ""),
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         sheets=paper_queries.account(round_.id),
         holders=paper_sheet_queries.by_holder(round_.id),
         purposes=paper_rules.PURPOSES,
@@ -165,10 +165,10 @@ def paper_out(code: str) -> Any:
 
     return handle_form(
         form,
-        lambda at: paper_actions.hand_out(me(), round_, *stack(), at),
+        lambda at: paper_actions.hand_out(get_actor(), round_, *stack(), at),
         lambda refused: _stacks(round_, {"stack": form}, refused),
         url_for("voting.paper_stacks", code=code, done="out"),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -182,14 +182,14 @@ def paper_back(code: str) -> Any:
         first, last = (
             paper_numbers.read_stub(f.data, round_.code) for f in (form.first_back, form.last_back)
         )
-        paper_actions.take_back(me(), round_, first, last, at)
+        paper_actions.take_back(get_actor(), round_, first, last, at)
 
     return handle_form(
         form,
         do,
         lambda refused: _stacks(round_, {"back": form}, refused),
         url_for("voting.paper_stacks", code=code, done="back"),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -201,7 +201,7 @@ def paper_spoiled(code: str) -> Any:
 
     def do(at: datetime) -> None:
         number = paper_numbers.read_stub(form.stub.data, round_.code)
-        paper_actions.spoil(me(), round_, number, form.serial.data or "", at)
+        paper_actions.spoil(get_actor(), round_, number, form.serial.data or "", at)
 
     return handle_form(
         form,

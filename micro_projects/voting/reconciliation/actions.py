@@ -10,8 +10,8 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import together
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.community.letters.actions import batch_notifications
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -67,7 +67,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     if reconcile_queries.too_few(round_):
         voted = sum(queries.turnout(round_.id).values())
-        journal.move(round_, MACHINE, "reconcile", by=by, at=now, marks=voted)
+        journal.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, marks=voted)
         _leave_to_council(by, round_, TOO_FEW if round_.min_turnout else NOBODY, voted, now)
         return
     require(paper_queries.ready(round_), rules.BALLOTS_DIFFER)
@@ -83,7 +83,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
         "marks": sum(line.expected for line in ballots),
         "ballots": sum(line.actual for line in ballots),
     }
-    journal.move(round_, MACHINE, "reconcile", by=by, at=now, **facts)
+    journal.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, **facts)
     words = RECONCILED_WITH if differing(lines) else RECONCILED
     figures = {"turnout": queries.turnout(round_.id)} | _piles(lines) | code_queries.disclosed(round_)
     disclose_step(round_, "round.reconciled", words, now, figures, **facts)
@@ -94,7 +94,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
 
 def _leave_to_council(by: Actor, round_: Round, words: str, voted: int, now: datetime) -> None:
     round_.resolve_by = "council"
-    journal.write(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
+    journal.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
         drop_sealed(round_)
     disclose_step(round_, "round.too_few", words, now, voted=voted, roll=round_.roll_size)
@@ -141,7 +141,7 @@ def _ask_why(
     if not differing(lines):
         return
     facts = _in_question(lines)
-    journal.write(by, "round.differ", round_.ref, now, **facts)
+    journal.write_audit_entry(by, "round.differ", round_.ref, now, **facts)
     disclose_step(round_, "round.difference", words, now, _piles(lines), **facts, until=until)
     reconcile_letters.explain(round_, until, now)
 
@@ -163,10 +163,10 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
         row.explained_by, row.explained_at = by.id, now
     lines = [Line(row.pile, row.expected, row.actual) for row in known]
     facts = _in_question(lines)
-    journal.write(by, "round.explain", round_.ref, now, **facts)
+    journal.write_audit_entry(by, "round.explain", round_.ref, now, **facts)
     own: dict[str, Any] = {
-        "explained_by": person(by.name),
-        "explanations": [{"explanation": said(row.explanation), "pile": row.pile} for row in known],
+        "explained_by": mark_person_name(by.name),
+        "explanations": [{"explanation": mark_user_text(row.explanation), "pile": row.pile} for row in known],
     }
     disclose_step(round_, "round.explained", EXPLAINED, now, own, **facts)
 
@@ -178,7 +178,7 @@ def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: date
         for row in reconcile_queries.in_force(round_.id):
             if row.explained_at is None:
                 row.overdue_at = now
-    journal.write(by, "round.overdue", round_.ref, now, step=step, until=until.isoformat())
+    journal.write_audit_entry(by, "round.overdue", round_.ref, now, step=step, until=until.isoformat())
     disclose_step(
         round_, "round.overdue", OVERDUE[step], now, {"held_by": "worker", "overdue_step": step}, until=until
     )
@@ -219,11 +219,11 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
         )
     )
     facts = _in_question(lines)
-    journal.write(by, "round.prove", round_.ref, now, **facts, could=verdict.could)
+    journal.write_audit_entry(by, "round.prove", round_.ref, now, **facts, could=verdict.could)
     told: dict[str, Any] = {"could_change": verdict.could, "proven": verdict.exact, "if_so": witness}
     disclose_step(round_, "round.proven", _judged(verdict), now, told, **facts)
     if not verdict.could:
-        with together():
+        with batch_notifications():
             notifications.counted(queries.proposals_of(round_.id), round_, now)
 
 
@@ -252,7 +252,7 @@ def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     request = void_queries.request_or_refuse(round_.id)
     request.carried, request.decided_at = False, now
-    journal.write(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
+    journal.write_audit_entry(by, "round.withdraw_void", round_.ref, now, ground=request.ground)
     reconcile_letters.void_withdrawn(round_, now)
 
 
@@ -262,7 +262,7 @@ def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference
     require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason="", by_id=None, at=now)
     db.session.add(request)
-    journal.write(by, "round.move_void", round_.ref, now, ground=request.ground)
+    journal.write_audit_entry(by, "round.move_void", round_.ref, now, ground=request.ground)
     reconcile_letters.void_moved(round_, now)
     return request
 

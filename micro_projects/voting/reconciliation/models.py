@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 _PILE = "pile IN ('sealed','paper','sheets')"
@@ -90,10 +90,12 @@ append_only("round_proof")
 never_deleted("round_difference")
 
 _STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
-guard("round_account_before", "round_account", when="INSERT", sqlite_if=f"{_STATE} <> 'entering'")
-guard("round_difference_before", "round_difference", when="INSERT", sqlite_if=f"{_STATE} <> 'entering'")
-guard("round_proof_counted", "round_proof", when="INSERT", sqlite_if=f"{_STATE} <> 'counted'")
-guard(
+add_check_trigger("round_account_before", "round_account", when="INSERT", sqlite_if=f"{_STATE} <> 'entering'")
+add_check_trigger(
+    "round_difference_before", "round_difference", when="INSERT", sqlite_if=f"{_STATE} <> 'entering'"
+)
+add_check_trigger("round_proof_counted", "round_proof", when="INSERT", sqlite_if=f"{_STATE} <> 'counted'")
+add_check_trigger(
     "round_difference_fixed",
     "round_difference",
     when="UPDATE",
@@ -106,7 +108,7 @@ guard(
 # A result with a difference stands only where the proof says that nothing could change.
 _DIFFERS = "EXISTS (SELECT 1 FROM round_account a WHERE a.round_id = NEW.id AND a.expected <> a.actual)"
 _HARMLESS = "EXISTS (SELECT 1 FROM round_proof p WHERE p.round_id = NEW.id AND NOT p.could)"
-guard(
+add_check_trigger(
     "round_adopted_proven",
     "round",
     when="UPDATE",
@@ -120,7 +122,7 @@ _UNEXPLAINED = (
     "AND d.expected = a.expected AND d.actual = a.actual AND d.superseded_at IS NULL "
     "AND d.explained_at IS NOT NULL))"
 )
-guard(
+add_check_trigger(
     "round_reconciled_explained",
     "round",
     when="UPDATE",

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people import queries as people
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 ENTER = N_("%(round)s的纸质选票请在%(until)s前录完：两位工作人员各录一遍。逾期会公开。")
 EXPLAIN = N_(
@@ -21,7 +21,7 @@ WITHDRAWN = N_("%(round)s不再缺开票钥匙，系统已撤回作废动议，�
 
 def enter(round_: Round, until: datetime, now: datetime) -> None:
     """A reminder: paper is still to be entered."""
-    _tell(round_, ("worker",), say(ENTER, round=round_.code, until=until), "", now)
+    _tell(round_, ("worker",), build_message(ENTER, round=round_.code, until=until), "", now)
 
 
 def explain(round_: Round, until: datetime, now: datetime) -> None:
@@ -29,7 +29,7 @@ def explain(round_: Round, until: datetime, now: datetime) -> None:
     _tell(
         round_,
         ("worker", "moderator"),
-        say(EXPLAIN, round=round_.code, until=until),
+        build_message(EXPLAIN, round=round_.code, until=until),
         "/reconciliation",
         now,
     )
@@ -37,20 +37,20 @@ def explain(round_: Round, until: datetime, now: datetime) -> None:
 
 def overdue(round_: Round, step: str, until: datetime, now: datetime) -> None:
     """It is late, publicly; the sub-district hears of it too."""
-    words = say(OVERDUE, round=round_.code, step=step, until=until)
+    words = build_message(OVERDUE, round=round_.code, step=step, until=until)
     _tell(round_, ("worker", "moderator", "officer"), words, "", now)
 
 
 def void_moved(round_: Round, now: datetime) -> None:
     """To the moderator, who calls the council."""
-    _tell(round_, ("moderator",), say(VOID, round=round_.code), "", now)
+    _tell(round_, ("moderator",), build_message(VOID, round=round_.code), "", now)
 
 
 def void_withdrawn(round_: Round, now: datetime) -> None:
     """To the moderator, who was told to call it."""
-    _tell(round_, ("moderator",), say(WITHDRAWN, round=round_.code), "", now)
+    _tell(round_, ("moderator",), build_message(WITHDRAWN, round=round_.code), "", now)
 
 
 def _tell(round_: Round, roles: tuple[str, ...], words: Sentence, page: str, now: datetime) -> None:
     told = {holder.person_id for holder in people.holders(round_.path, now, roles)}
-    send(told, words, f"/rounds/{round_.code}{page}", now, at_once=True)
+    send_notification(told, words, f"/rounds/{round_.code}{page}", now, at_once=True)

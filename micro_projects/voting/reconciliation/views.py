@@ -20,10 +20,10 @@ from micro_projects.voting.reconciliation.rules import PILES
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, may, permit
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import words
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -36,10 +36,10 @@ def reconciliation(code: str) -> Any:
 
 def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
     page = reconcile_pages.page(round_)
-    shows(_figures(page.known))
+    record_version(_figures(page.known))
     if not page.open:
         form = None
-    if form is None and page.open and may(me_or_none(), "round.explain", round_.place_id, round_.path):
+    if form is None and page.open and may(get_actor_or_none(), "round.explain", round_.place_id, round_.path):
         form = ExplainForm.asking(
             [row.pile for row in page.known], page.finish.because if page.finish else ""
         )
@@ -51,7 +51,7 @@ def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> A
         page=page,
         piles=PILES,
         form=form,
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
     )
 
 
@@ -63,7 +63,7 @@ def _figures(known: Sequence[RoundDifference]) -> str:
 @allow("round.explain")
 def explain(code: str) -> Any:
     """Explain every difference in writing."""
-    round_, by = queries.round_or_404(code), me()
+    round_, by = queries.round_or_404(code), get_actor()
     form = ExplainForm.asking([row.pile for row in reconcile_pages.page(round_).known])
 
     def do(at: datetime) -> None:
@@ -85,7 +85,7 @@ def explain(code: str) -> Any:
 def recount(code: str) -> Any:
     """Counted anew from the stored records, beside what was kept and published."""
     round_ = queries.round_or_404(code)
-    permit(me(), "round.recount", round_.place_id, round_.path)
+    permit(get_actor(), "round.recount", round_.place_id, round_.path)
     return render_template(
         "voting/recount.html",
         round=round_,

@@ -8,9 +8,9 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import together
+from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.deliberation.council.motions.queries import decided_in_office
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
@@ -38,7 +38,7 @@ from micro_projects.voting.rounds.models import Allocation, Round, VoidRequest
 from micro_projects.voting.rounds.roots import Roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 ADOPTED = N_("议事会确认了%(round)s的结果：%(winners)d个项目入选，共%(spent)s。")
 ADOPTED_BY_OFFICE = N_(
@@ -89,7 +89,7 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
     require(not reconcile_queries.could_change(round_), reconcile_rules.COULD_CHANGE)
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     require(reconcile_queries.may_be_adopted(round_), reconcile_rules.NOT_SETTLED)
-    journal.move(round_, MACHINE, "adopt", by=by, at=now)
+    journal.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
     by_office = decided_in_office("result.adopt", [round_.id], now)
     _adopted(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
 
@@ -128,7 +128,7 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     count_actions.resolve(by, proposal_id, funded, round_, now)
     if decided + 1 == len(lines):
         enrolment.finish(round_)
-        journal.move(round_, MACHINE, "resolve", by=by, at=now)
+        journal.apply_transition(round_, MACHINE, "resolve", by=by, at=now)
         _adopted(by, round_, RESOLVED_WITH_OFFICE if _by_office(round_) else RESOLVED, now)
 
 
@@ -149,7 +149,7 @@ def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) 
     require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason=reason, by_id=by.id, at=now)
     db.session.add(request)
-    journal.write(by, "round.ask_void", round_.ref, now, ground=ground)
+    journal.write_audit_entry(by, "round.ask_void", round_.ref, now, ground=ground)
     return request
 
 
@@ -159,7 +159,7 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
     require(request.carried is None, rules.NO_VOID_REQUEST)
     require(request.consented_at is None, rules.CONSENTED)
     request.consented_by, request.consented_at = by.id, now
-    journal.write(by, "round.consent_void", round_.ref, now, ground=request.ground)
+    journal.write_audit_entry(by, "round.consent_void", round_.ref, now, ground=request.ground)
 
 
 def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None:
@@ -187,7 +187,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     if few and lacks_roots(round_):
         fix_roots(round_)
     calls.emit("round_voiding", "round", round_, by, now)
-    journal.move(round_, MACHINE, "void", by=by, at=now, ground=ground)
+    journal.apply_transition(round_, MACHINE, "void", by=by, at=now, ground=ground)
     round_.void_ground = ground
     if few:
         drop_sealed(round_)
@@ -196,9 +196,9 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     if until := roll_until(round_):
         notifications.put_roll_right(round_, until, now)
     msgid = WITHOUT_VOTE.get(words, words) if round_.without_vote else words
-    told = say(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
+    told = build_message(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
     if faulty:
-        told = say(NOT_AGAIN, voided=told, codes=", ".join(one.code for one in faulty))
+        told = build_message(NOT_AGAIN, voided=told, codes=", ".join(one.code for one in faulty))
     facts = {"round": round_.code, "ground": ground} | (roots(round_) if round_.sealed_root else {})
     disclose_about(round_, "round.voided", told, at=now, facts=facts)
     if faulty:
@@ -215,7 +215,7 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
     excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
     counted = [one for one in proposals if PROPOSAL.can(one.state, "void") and one.id not in excluded]
     owing = never_rewritten([one.id for one in proposals])
-    with together():
+    with batch_notifications():
         take_each(counted, "void", by=by, at=now, round=round_.code)
         faulty = [one for one in proposals if one.state == "on_ballot" and one.id in owing]
         _end(by, faulty, now)
@@ -244,13 +244,13 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
         assert waiting[0].cycle_id is not None
         last = queries.of_cycle(waiting[0].cycle_id)[-1]
         if last.state == "void" and all(one.state != "on_ballot" for one in queries.proposals_of(last.id)):
-            words = say(NONE_LEFT, round=last.code)
+            words = build_message(NONE_LEFT, round=last.code)
             disclose_about(last, rules.NOT_REPEATED, words, at=now, facts={"round": last.code})
             telling.not_repeated(last, now)
 
 
 def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
-    with together():
+    with batch_notifications():
         take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in faulty:
             notifications.not_rewritten(proposal, now)
@@ -266,7 +266,7 @@ def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "void" and lacks_roots(round_), rules.NOT_ROUND_YET)
     fix_roots(round_, ahead)
-    journal.write(by, "round.fix_void", round_.ref, now)
+    journal.write_audit_entry(by, "round.fix_void", round_.ref, now)
     disclose_step(round_, "round.void_roots", VOID_ROOTS, now, roots(round_))
 
 
@@ -301,7 +301,7 @@ def post_result(
         subjects,
         _sentence(round_),
         now,
-        facts=_facts(round_, lines) | ({"correction": said(answer)} if answer else {}),
+        facts=_facts(round_, lines) | ({"correction": mark_user_text(answer)} if answer else {}),
         attachments=round_files.attachments(round_) if attachments is None else attachments,
         supersedes=supersedes,
         reason_code=reason_code,
@@ -318,12 +318,16 @@ def _sentence(round_: Round) -> Sentence:
     }
     if round_.ballots is None:
         few = _by_office(round_)
-        return say(RESULT_WITH_OFFICE, **facts, few=few) if few else say(RESULT_COUNCIL, **facts)
+        return (
+            build_message(RESULT_WITH_OFFICE, **facts, few=few)
+            if few
+            else build_message(RESULT_COUNCIL, **facts)
+        )
     result = IN_HOUSEHOLDS[RESULT] if round_.unit == "household" else RESULT
-    return say(result, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
+    return build_message(result, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
 
 
-def _facts(round_: Round, lines: Sequence[queries.Line]) -> dict[str, Any]:
+def _facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
     differs = reconcile_rules.differing(reconcile_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
     return ({} if round_.ballots is None else rule) | {

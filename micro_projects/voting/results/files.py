@@ -111,14 +111,14 @@ def result_json(round_: Round) -> str:
     return json.dumps(value, ensure_ascii=False, indent=1)
 
 
-def explanations(lines: Sequence[queries.Line], said: Voice) -> dict[str, str]:
+def explanations(lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
     """One plain explanation per project, by code."""
     kept = [line.allocation.explanation for line in lines if line.allocation]
     known = [explaining.read(text) for text in kept if text]
     return {project: said.text(told_) for project, told_ in told(known, said).items()}
 
 
-def resolved(round_: Round, lines: Sequence[queries.Line], said: Voice) -> dict[str, str]:
+def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
     """The same where the council resolved one by one. What could not be funded says so, however it voted."""
     reasons, left = {}, round_.budget.fen
     funded_of: dict[str, str] = {}
@@ -140,7 +140,7 @@ def resolved(round_: Round, lines: Sequence[queries.Line], said: Voice) -> dict[
     return reasons
 
 
-def voice(translate: Translate, lines: Sequence[queries.Line], money: type[Money] = Money) -> Voice:
+def voice(translate: Translate, lines: Sequence[queries.ResultRow], money: type[Money] = Money) -> Voice:
     """How explanations speak: a language, amounts with their sign, projects by title."""
     titles = {line.project.code: line.project.title for line in lines}
     return Voice(translate, lambda fen: str(money(int(fen))), titles)

@@ -14,7 +14,7 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.ties import TieRule
 from micro_projects.voting.counting.why.explained import Explanation, Shares
@@ -135,7 +135,7 @@ def shown(round_: Round) -> Shown:
     )
 
 
-def _rows(round_: Round, lines: Sequence[queries.Line], voice: Voice) -> list[Row]:
+def _rows(round_: Round, lines: Sequence[queries.ResultRow], voice: Voice) -> list[Row]:
     money, rows, spent = amounts(round_.currency), [], 0
     plains = {line.project.code: _plain(line) for line in lines}
     winners = bought_in(plain for plain in plains.values() if plain)
@@ -171,13 +171,13 @@ def _without_name(said: str, name: str) -> str:
     return said if rest == said else str(_("%(how_it_fared)s", how_it_fared=rest))
 
 
-def _plain(line: queries.Line) -> Explanation | None:
+def _plain(line: queries.ResultRow) -> Explanation | None:
     """Its explanation, where a count made one."""
     kept = line.allocation.explanation if line.allocation else ""
     return explaining.read(kept) if kept else None
 
 
-def _url(line: queries.Line) -> str:
+def _url(line: queries.ResultRow) -> str:
     if line.project.proposal_id is None:
         return ""
     return str(url_for("proposals.proposal", code=line.project.code))
@@ -244,7 +244,7 @@ class One:
 def one(round_: Round, number: int) -> One:
     """The project in place `number` of the result; refused when there is none."""
     all_ = shown(round_)
-    row = found(next((row for row in all_.rows if row.rank == number), None), rules.NO_PLACE)
+    row = require_found(next((row for row in all_.rows if row.rank == number), None), rules.NO_PLACE)
     return One(row, _course(all_, row), *_money(round_, all_, row))
 
 

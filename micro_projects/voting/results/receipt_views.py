@@ -16,7 +16,7 @@ from wtforms import StringField, SubmitField
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.results import noticed, receipt_queries
 from micro_projects.voting.rounds import pages, queries, receipts, record_content, rules
@@ -24,7 +24,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.samples.rules import AFTER
 from micro_projects.web import context
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.forms import Form, at_most, required
 
 
@@ -101,12 +101,12 @@ def _page(
 @allow("round.mine")
 def mine() -> Any:
     """In which rounds a ballot is recorded in one's name: yes or no and the channel, never what it says."""
-    every = receipt_queries.recorded(me().id)
+    every = receipt_queries.recorded(get_actor().id)
     rows = [
         {
             "title": f"{recorded.place} {pages.title_of(recorded.round)}",
             "url": url_for("voting.round", code=recorded.round.code),
-            "closes": closing(recorded.round, context.now()),
+            "closes": get_closing_time(recorded.round, context.now()),
             "cast": bool(recorded.channel),
             "state": pages.state_of(recorded.round),
             "recorded": _recorded(recorded),

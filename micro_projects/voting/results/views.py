@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.disclosure.periods.queries import seems_over_after
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.blueprint import bp
-from micro_projects.voting.keepers.queries import closing
+from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.results import noticed
@@ -42,7 +42,7 @@ def result(code: str) -> Any:
         held=round_.state == "counted" and reconcile_queries.could_change(round_),
         amount=result_pages.amount(round_),
         at=now(),
-        closes=closing(round_, now()),
+        closes=get_closing_time(round_, now()),
         shown=result_pages.shown(round_) if counted else None,
         by_channel=by_channel,
         voted=sum(by_channel.values()),
@@ -107,7 +107,7 @@ def _with(code: str, part: str) -> Round:
 def _counted_anew(round_: Round, made: Callable[[Round], str], media: str, name: str) -> Response:
     """A file for which the round is counted again: for few at once."""
     round_files.require_records(round_)
-    with concurrency_limit.seat():
+    with concurrency_limit.acquire_slot():
         return _file(made(round_), media, name)
 
 

@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.jobs import require_due
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, Refused, found, require
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers import queries as keeper_queries
@@ -37,7 +37,7 @@ from micro_projects.voting.rounds.queries import NOBODY, Casting
 from micro_projects.voting.rounds.roots import Roots, still
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("%(round)s开始投票：名册%(roll)d人，到%(closes)s截止。")
 EXTENDED = N_(
@@ -90,7 +90,7 @@ def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Ref
     acts: list[tuple[Actor, str, Subject]] = []
     for one in sent:
         try:
-            round_ = found(rounds[one.code], rules.NO_ROUND)
+            round_ = require_found(rounds[one.code], rules.NO_ROUND)
             permit(one.by, "ballot.cast", round_.place_id, round_.path)
             mine, epoch = voters[one.code].get(one.by.id, (NOBODY, None))
             require(one.epoch in (None, epoch), NOT_ALLOWED)
@@ -113,7 +113,7 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
     require(now >= round_.opens_at, rules.NOT_OPEN_YET, opens=round_.opens_at)
     require(keeper_queries.may_open(round_), NOT_KEPT_YET)
     enrolment.finish(round_)
-    journal.move(round_, MACHINE, "open", by=by, at=now)
+    journal.apply_transition(round_, MACHINE, "open", by=by, at=now)
     round_.closes_at += timedelta(days=keeper_queries.late_days(round_))
     disclose_step(round_, "round.opened", OPENED, now, roll=round_.roll_size, closes=round_.closes_at)
     telling.began(round_, now)
@@ -131,7 +131,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     facts = {"roll": round_.roll_size, "voted": voted}
     if later := after_outages(round_, now):
         round_.closes_at = later
-        journal.write(by, "round.extend", round_.ref, now, **facts, reason="outage")
+        journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts, reason="outage")
         disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=later)
         telling.longer(round_, now)
         notifications.leave_box_shut(round_, now)
@@ -140,12 +140,12 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         require_due(not keys.is_lost(round_))  # until it is voided, or its key is found
         round_.extended_from = round_.closes_at
         round_.closes_at = rules.extended_until(round_.closes_at, round_.extension_days, now)
-        journal.write(by, "round.extend", round_.ref, now, **facts)
+        journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts)
         words = EXTENDED if round_.min_turnout else EXTENDED_FOR_NONE
         disclose_step(round_, "round.extended", words, now, **facts, closes=round_.closes_at)
         notifications.leave_box_shut(round_, now)
         return
-    journal.move(round_, MACHINE, "close", by=by, at=now, **facts)
+    journal.apply_transition(round_, MACHINE, "close", by=by, at=now, **facts)
     fix_roots(round_, ahead)
     disclose_step(round_, "round.closed", CLOSED, now, **facts, turnout=by_channel, **roots(round_))
 
@@ -167,7 +167,7 @@ def roots(round_: Round) -> dict[str, str]:
 def enter(by: Actor, round_: Round, now: datetime) -> None:
     """After closing: the time for entering paper handed in before (none in a web-only round)."""
     permit(by, "round.run", round_.place_id, round_.path)
-    journal.move(round_, MACHINE, "enter", by=by, at=now)
+    journal.apply_transition(round_, MACHINE, "enter", by=by, at=now)
 
 
 def few_voted(round_: Round) -> bool:
@@ -197,7 +197,7 @@ def disclose_step(
     disclose_about(
         round_,
         kind,
-        say(msgid, round=round_.code, **shown),
+        build_message(msgid, round=round_.code, **shown),
         at=now,
         facts={"round": round_.code, **plain, **(machine or {})},
     )

@@ -19,7 +19,7 @@ from sqlalchemy import delete, select
 from micro_projects.db.bulk import insert_few
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.lost_days import require_in_time
@@ -127,7 +127,7 @@ def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
 
 def _permitted(round_: Round | Casting, mine: Mine, channel: str, now: datetime) -> int:
     require_in_time(round_, now)
-    entry_id = found(mine.entry_id, rules.NOT_VOTER)
+    entry_id = require_found(mine.entry_id, rules.NOT_VOTER)
     if refusal := rules.barred(round_.channels, channel, mine.channel):
         raise Refused(refusal)
     return entry_id

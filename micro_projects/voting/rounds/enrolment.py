@@ -45,7 +45,7 @@ def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
 
     `ahead`: as it was read then; it holds only while no act whatever was journalled since.
     """
-    since = seen.last()
+    since = seen.get_last_audit_id()
     if ahead is not None and ahead.since == since:
         return ahead
     said = cast(RollEntry.id, Text)
@@ -68,7 +68,9 @@ def _voters(entries: str) -> int:
 
 def note(round_: Round, roll: Listed) -> None:
     """Keep it as the round's."""
-    bulk.put(RoundEnrolment, "round_id part entries", [(round_.id, *one) for one in roll.parts.items()])
+    bulk.insert_rows(
+        RoundEnrolment, "round_id part entries", [(round_.id, *one) for one in roll.parts.items()]
+    )
     if round_.roll_size <= FEW:
         finish(round_)
 
@@ -81,8 +83,12 @@ def write_some(round_: Round) -> bool:
     if found is None:
         return False
     entries = sorted(tuple(map(int, one.split(":"))) for one in found.entries.split())
-    bulk.put(RoundVoter, "round_id entry_id", [(round_.id, one[0]) for one in entries if one[0] == one[-1]])
-    bulk.put(RoundMember, "round_id entry_id voter_id", [(round_.id, *one) for one in entries if one[1:]])
+    bulk.insert_rows(
+        RoundVoter, "round_id entry_id", [(round_.id, one[0]) for one in entries if one[0] == one[-1]]
+    )
+    bulk.insert_rows(
+        RoundMember, "round_id entry_id voter_id", [(round_.id, *one) for one in entries if one[1:]]
+    )
     db.session.execute(delete(RoundEnrolment).where(here, RoundEnrolment.part == found.part))
     return True
 

@@ -16,7 +16,7 @@ from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.rules import VOTE_JOINED
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
@@ -41,7 +41,7 @@ def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
     return marked.correlate_except(RollMark).scalar_subquery()
 
 
-_OWN = another(RollEntry, "own in a household")
+_OWN = get_alias(RollEntry, "own in a household")
 _JOINED = select(_OWN.id).where(_OWN.id == RoundVoter.entry_id, _OWN.removed_reason == VOTE_JOINED)
 VOTES = _JOINED.correlate_except(_OWN).scalar_subquery().is_(None)
 """That a row of the frozen roll takes a ballot: it is not the second of somebody who was registered twice."""

@@ -27,7 +27,7 @@ def make(code: str) -> bytes:
     file = path(code)
     file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     key = PrivateKey.generate()
-    atomic_file.keep(file, key.encode())
+    atomic_file.write_atomically(file, key.encode())
     return bytes(key.public_key)
 
 
@@ -36,7 +36,7 @@ def private(code: str) -> PrivateKey:
     return PrivateKey(path(code).read_bytes())
 
 
-def is_kept(code: str) -> bool:
+def has_private_key(code: str) -> bool:
     """Whether the private half is there."""
     return path(code).exists()
 
@@ -51,7 +51,7 @@ def note_end(round_: Round) -> None:
     """Keepers' papers outlast the key. So the key folder remembers the roots with which their round ended."""
     if round_.keepers and round_.public_key is not None:
         _end(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        atomic_file.keep(_end(round_), _roots(round_))
+        atomic_file.write_atomically(_end(round_), _roots(round_))
 
 
 def is_lost(round_: Round) -> bool:

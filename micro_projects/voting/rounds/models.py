@@ -6,8 +6,8 @@ from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index,
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.indexes import by_thousands, index_where
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.indexes import index_where, limit_column_statistics
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 from micro_projects.voting.codes import models as code_models  # noqa: F401
@@ -269,17 +269,17 @@ class VoidRequest(Base):
     decided_at: Mapped[datetime | None]
 
 
-by_thousands(RoundVoter.round_id, RoundMember.round_id)
-by_thousands(RollMark.round_id, SealedBallot.round_id, CastVoteRecord.round_id)
+limit_column_statistics(RoundVoter.round_id, RoundMember.round_id)
+limit_column_statistics(RollMark.round_id, SealedBallot.round_id, CastVoteRecord.round_id)
 
-only_steps("round", MACHINE)
+enforce_transitions("round", MACHINE)
 for table in ("round", "round_project", "round_voter", "round_member", "roll_mark", "void_request"):
     never_deleted(table)
 for table in ("cast_vote_record", "tally", "allocation"):
     append_only(table)
-guard("round_project_fixed", "round_project", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard("round_voter_fixed", "round_voter", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard("round_member_fixed", "round_member", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("round_project_fixed", "round_project", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("round_voter_fixed", "round_voter", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("round_member_fixed", "round_member", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 
 _STATE = "(SELECT state FROM round WHERE id = {row}.round_id)"
 _OF_NEW, _OF_OLD = _STATE.format(row="NEW"), _STATE.format(row="OLD")
@@ -291,8 +291,8 @@ _TERMS = " OR ".join(
         "extension_days entering_days receipts keepers"
     ).split()
 )
-guard("round_terms_frozen", "round", when="UPDATE", sqlite_if=_TERMS)
-guard(
+add_check_trigger("round_terms_frozen", "round", when="UPDATE", sqlite_if=_TERMS)
+add_check_trigger(
     "round_frozen",
     "round",
     when="UPDATE",
@@ -303,12 +303,16 @@ guard(
         "OR (NEW.closes_at <> OLD.closes_at AND (OLD.extended_from IS NOT NULL OR OLD.state <> 'open'))"
     ),
 )
-guard("round_project_frozen", "round_project", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
-guard("round_voter_frozen", "round_voter", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
-guard("round_member_frozen", "round_member", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
-guard("round_enrolment_frozen", "round_enrolment", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
-guard("round_enrolment_fixed", "round_enrolment", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard(
+add_check_trigger("round_project_frozen", "round_project", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
+add_check_trigger("round_voter_frozen", "round_voter", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
+add_check_trigger("round_member_frozen", "round_member", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'")
+add_check_trigger(
+    "round_enrolment_frozen", "round_enrolment", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'frozen'"
+)
+add_check_trigger(
+    "round_enrolment_fixed", "round_enrolment", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE"
+)
+add_check_trigger(
     "round_enrolled",
     "round",
     when="UPDATE",
@@ -316,11 +320,11 @@ guard(
     sqlite_if="NEW.state <> OLD.state AND EXISTS (SELECT 1 FROM round_enrolment WHERE round_id = NEW.id)",
 )
 # Invariant 4: nothing is cast, replaced or marked outside the time of voting.
-guard("sealed_ballot_cast", "sealed_ballot", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
-guard("sealed_ballot_recast", "sealed_ballot", when="UPDATE", sqlite_if=f"{_OF_NEW} <> 'open'")
-guard("roll_mark_cast", "roll_mark", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
+add_check_trigger("sealed_ballot_cast", "sealed_ballot", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
+add_check_trigger("sealed_ballot_recast", "sealed_ballot", when="UPDATE", sqlite_if=f"{_OF_NEW} <> 'open'")
+add_check_trigger("roll_mark_cast", "roll_mark", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
 # Paper handed in is final: the mark stays paper, and no sealed ballot stands beside it.
-guard(
+add_check_trigger(
     "roll_mark_fixed",
     "roll_mark",
     when="UPDATE",
@@ -328,18 +332,18 @@ guard(
 )
 _CHANNEL = "(SELECT channel FROM roll_mark WHERE round_id = {row}.round_id AND entry_id = {row}.entry_id)"
 _PAPER = f"{_CHANNEL} = 'paper'"
-guard("sealed_ballot_beside", "sealed_ballot", when="INSERT", sqlite_if=_PAPER.format(row="NEW"))
-guard("sealed_ballot_after", "sealed_ballot", when="UPDATE", sqlite_if=_PAPER.format(row="NEW"))
+add_check_trigger("sealed_ballot_beside", "sealed_ballot", when="INSERT", sqlite_if=_PAPER.format(row="NEW"))
+add_check_trigger("sealed_ballot_after", "sealed_ballot", when="UPDATE", sqlite_if=_PAPER.format(row="NEW"))
 _IMPORTED = "(SELECT imported FROM round WHERE id = NEW.round_id)"
 # Both roots stand in the log before anything is opened; a sealed ballot goes only then, or for handed-in paper.
 _ROOTS = "(SELECT sealed_root FROM round WHERE id = {row}.round_id) IS NULL"
-guard(
+add_check_trigger(
     "sealed_ballot_opened",
     "sealed_ballot",
     when="DELETE",
     sqlite_if=f"{_ROOTS.format(row='OLD')} AND {_CHANNEL.format(row='OLD')} <> 'paper'",
 )
-guard(
+add_check_trigger(
     "cast_vote_record_opened",
     "cast_vote_record",
     when="INSERT",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people import queries as people
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.conditions.rules import LACKS
@@ -13,7 +13,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import Standing
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ON_BALLOT = N_("您的提案“%(title)s”交由居民投票：从%(opens)s投到%(closes)s，名册上的居民都可以投。")
 TO_COUNCIL = N_("您的提案“%(title)s”交由居民议事会逐项表决，表决结果会公示。")
@@ -57,32 +57,38 @@ def leave_box_shut(round_: Round, now: datetime) -> None:
     """To the community's workers, when a vote on paper goes on beyond its closing minute."""
     if round_.on_paper:
         workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
-        send(workers, say(BOX, round=round_.code, closes=round_.closes_at), _url(round_), now)
+        send_notification(
+            workers, build_message(BOX, round=round_.code, closes=round_.closes_at), _url(round_), now
+        )
 
 
 def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
     """To the community's workers, when a round is voided for its roll."""
     workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
     url = f"/c/{queries.place_of(round_).code}/roll"
-    send(workers, say(ROLL, round=round_.code, until=until), url, now)
+    send_notification(workers, build_message(ROLL, round=round_.code, until=until), url, now)
 
 
 def excluded(proposal: Proposal, now: datetime) -> None:
     """To the author, when another has the one place of its exclusive group."""
     url = f"/proposals/{proposal.code}"
-    send([proposal.author_id], say(EXCLUDED, title=proposal.title), url, now, at_once=True)
+    send_notification(
+        [proposal.author_id], build_message(EXCLUDED, title=proposal.title), url, now, at_once=True
+    )
 
 
 def not_rewritten(proposal: Proposal, now: datetime) -> None:
     """To the author, when a round is void and an objection of substance was upheld against their text."""
     url = f"/proposals/{proposal.code}"
-    send([proposal.author_id], say(NOT_REWRITTEN, title=proposal.title), url, now, at_once=True)
+    send_notification(
+        [proposal.author_id], build_message(NOT_REWRITTEN, title=proposal.title), url, now, at_once=True
+    )
 
 
 def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> None:
     """To the author, when a void round left too little to vote over, or nothing."""
-    text = say(TOO_LITTLE if some_left else NO_MONEY, title=proposal.title)
-    send([proposal.author_id], text, f"/proposals/{proposal.code}", now)
+    text = build_message(TOO_LITTLE if some_left else NO_MONEY, title=proposal.title)
+    send_notification([proposal.author_id], text, f"/proposals/{proposal.code}", now)
 
 
 def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: bool = False) -> None:
@@ -90,14 +96,14 @@ def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: 
     if standing.excluded:
         excluded(proposal, now)
         return
-    why = [say(told) for kind, told in LACKS.items() if kind not in standing.conditions]
+    why = [build_message(told) for kind, told in LACKS.items() if kind not in standing.conditions]
     if not standing.gate:
-        why.append(say(HELD))
+        why.append(build_message(HELD))
     if not standing.same_text:
-        why.append(say(NEWER))
+        why.append(build_message(NEWER))
     url = f"/proposals/{proposal.code}"
-    text = say(NO_LIST if no_list else DEFERRED, title=proposal.title, why=why)
-    send([proposal.author_id], text, url, now, at_once=True)
+    text = build_message(NO_LIST if no_list else DEFERRED, title=proposal.title, why=why)
+    send_notification([proposal.author_id], text, url, now, at_once=True)
 
 
 def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
@@ -106,16 +112,16 @@ def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> No
     council = round_.resolve_by == "council"
     for p in proposals:
         text = (
-            say(TO_COUNCIL, title=p.title)
+            build_message(TO_COUNCIL, title=p.title)
             if council
-            else say(
+            else build_message(
                 ON_BALLOT,
                 title=p.title,
                 opens={"moment": round_.opens_at.isoformat()},
                 closes=round_.closes_at,
             )
         )
-        send([p.author_id], text, url, now)
+        send_notification([p.author_id], text, url, now)
 
 
 def counted(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
@@ -127,9 +133,9 @@ def counted(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None
 def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: bool = False) -> None:
     """To the author: how it came out."""
     text = SELECTED if proposal.state == "selected" else NOT_FUNDED
-    send(
+    send_notification(
         [proposal.author_id],
-        say(BY_OFFICE[text] if by_office else _as_resolved(text, round_), title=proposal.title),
+        build_message(BY_OFFICE[text] if by_office else _as_resolved(text, round_), title=proposal.title),
         _url(round_, "/result"),
         now,
     )
@@ -137,8 +143,10 @@ def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: boo
 
 def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = False) -> None:
     """To the author, when the round is voided; `in_doubt`: there may be no money for another."""
-    text = say(IN_DOUBT if in_doubt else _as_resolved(AGAIN, round_), round=round_.code, title=proposal.title)
-    send([proposal.author_id], text, _url(round_), now)
+    text = build_message(
+        IN_DOUBT if in_doubt else _as_resolved(AGAIN, round_), round=round_.code, title=proposal.title
+    )
+    send_notification([proposal.author_id], text, _url(round_), now)
 
 
 def _as_resolved(text: str, round_: Round) -> str:

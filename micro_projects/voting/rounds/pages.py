@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import CHANNELS, RUNNING, STATES
-from micro_projects.web.formatting import ZONE, last_minute, named
+from micro_projects.web.formatting import ZONE, get_place_name, last_minute
 
 
 @cache
@@ -77,7 +77,7 @@ def turnout_words(round_: Round, voted: int) -> str:
 def breadcrumbs(round_: Round) -> list[tuple[str, str]]:
     """Community, cycle, round."""
     place = queries.place_of(round_)
-    found = [(named(place), f"/c/{place.code}")]
+    found = [(get_place_name(place), f"/c/{place.code}")]
     if round_.cycle_id is not None:
         year = round_.code.removeprefix(f"{place.code}-").split("-")[0]
         found.append((_("%(year)s年", year=year), f"/c/{place.code}/{year}"))

@@ -28,7 +28,7 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.casting_queries import (
     HALF_IMPORTED,
@@ -68,7 +68,7 @@ __all__ = ["NOBODY", "Casting", "Mine", "casting_of", "mine", "mine_of", "mine_o
 
 def round_or_404(code: str) -> Round:
     """The round of that code; refused when there is none."""
-    return found(db.session.scalar(_BY_CODE, {"code": code}), NO_ROUND)
+    return require_found(db.session.scalar(_BY_CODE, {"code": code}), NO_ROUND)
 
 
 _BY_CODE = (
@@ -228,7 +228,7 @@ def contents(round_id: int) -> Sequence[tuple[str, int]]:
     return [(row[0], row[1]) for row in db.session.execute(grouped)]
 
 
-class Line(NamedTuple):
+class ResultRow(NamedTuple):
     """One project of a result."""
 
     project: RoundProject
@@ -236,9 +236,9 @@ class Line(NamedTuple):
     allocation: Allocation | None
 
 
-def result(round_id: int) -> Sequence[Line]:
+def result(round_id: int) -> Sequence[ResultRow]:
     """Every project with its tally and allocation, in the order of the rule."""
-    return [Line(*row) for row in db.session.execute(*_result(round_id))]
+    return [ResultRow(*row) for row in db.session.execute(*_result(round_id))]
 
 
 @built_once
@@ -292,10 +292,10 @@ def _select_resolved(proposal_id: int) -> Select[RoundProject, Allocation]:
     return query.limit(1)
 
 
-def on_ballot_of(proposal_id: int) -> tuple[Line, Round] | None:
+def on_ballot_of(proposal_id: int) -> tuple[ResultRow, Round] | None:
     """A proposal's line in the newest round that it is or was on the ballot of: one statement."""
     row = db.session.execute(*_on_ballot_of(proposal_id)).first()
-    return (Line(row[0], row[1], row[2]), row[3]) if row else None
+    return (ResultRow(row[0], row[1], row[2]), row[3]) if row else None
 
 
 @built_once

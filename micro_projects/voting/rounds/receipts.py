@@ -35,7 +35,7 @@ class Receipt:
 
 def new(word: str, code: str = "") -> Receipt:
     """A new receipt for a ballot whose voter added `word` (may be empty); `code`: a plain one of `repeated`."""
-    plain = code or base32.drawn(LENGTH)
+    plain = code or base32.generate_code(LENGTH)
     return Receipt(base32.grouped(plain, 4), hash_of(plain, word))
 
 
@@ -52,12 +52,14 @@ def repeated(key: str, *said: object) -> str:
 
 def is_whole(code: str) -> bool:
     """Whether a typed code can be one of ours: else it was mistyped."""
-    plain = base32.plain(code)
-    return base32.is_whole(plain, LENGTH) or (len(plain) == UNCHECKED and set(plain) <= set(base32.ALPHABET))
+    plain = base32.normalize_code(code)
+    return base32.is_valid_code(plain, LENGTH) or (
+        len(plain) == UNCHECKED and set(plain) <= set(base32.ALPHABET)
+    )
 
 
 def hash_of(code: str, word: str) -> str:
     """What the record of that code and word carries (hex); spaces, dashes and case of the code do not matter."""
-    plain = base32.plain(code)
+    plain = base32.normalize_code(code)
     said = unicodedata.normalize("NFC", word.strip())
     return hashlib.sha256(_TAG + plain.encode() + b"\x00" + said.encode()).hexdigest()

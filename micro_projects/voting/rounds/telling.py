@@ -18,7 +18,7 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 BEGAN = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到社区窗口投。")
 BEGAN_ON_WEB = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投。")
@@ -49,14 +49,14 @@ def began(round_: Round, now: datetime) -> None:
     place = db.session.get_one(Place, round_.place_id)
     without_counter = {"web": BEGAN_ON_WEB, "web booth": BEGAN_WITH_BOOTHS}
     text = without_counter.get(round_.channels, BEGAN if round_.on_web else BEGAN_AT_COUNTER)
-    sentence = say(text, place=place.name, closes=round_.closes_at)
+    sentence = build_message(text, place=place.name, closes=round_.closes_at)
     delivery.announce(place, round_.ref, FIRST, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
 
 
 def longer(round_: Round, now: datetime) -> None:
     """It goes on, for an outage."""
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(LONGER, place=place.name, closes=round_.closes_at)
+    sentence = build_message(LONGER, place=place.name, closes=round_.closes_at)
     occasion = f"until-{round_.closes_at:%Y%m%d}"
     delivery.announce(place, round_.ref, occasion, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
 
@@ -70,7 +70,9 @@ def result(round_: Round, winners: int, now: datetime, *, with_office: bool = Fa
     """What was chosen; `with_office`: the sub-district decided on some in the council's place."""
     place = db.session.get_one(Place, round_.place_id)
     resolved = RESOLVED_WITH_OFFICE if with_office else RESOLVED
-    sentence = say(resolved if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners)
+    sentence = build_message(
+        resolved if round_.resolve_by == "council" else RESULT, place=place.name, winners=winners
+    )
     url = f"/rounds/{round_.code}/result"
     delivery.announce(place, round_.ref, "result", sentence, url, now + RESULT_IS_NEWS, now)
 
@@ -92,7 +94,7 @@ def _instead(round_: Round, occasion: str, words: str, now: datetime) -> None:
     if round_.without_vote:
         return
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(words, place=place.name, number=round_.number)
+    sentence = build_message(words, place=place.name, number=round_.number)
     delivery.announce(
         place, round_.ref, occasion, sentence, f"/rounds/{round_.code}", now + RESULT_IS_NEWS, now
     )
@@ -117,7 +119,7 @@ def tell(due: Due, now: datetime) -> None:
     round_ = queries.by_id(int(due.key.partition(":")[0]))
     require_due(round_.state == "open")
     place = db.session.get_one(Place, round_.place_id)
-    sentence = say(LAST, place=place.name, closes=round_.closes_at)
+    sentence = build_message(LAST, place=place.name, closes=round_.closes_at)
     url = _to_vote(round_)
     delivery.announce(place, round_.ref, _ends(round_), sentence, url, round_.closes_at, now, VOTERS)
 

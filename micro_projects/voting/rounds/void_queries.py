@@ -11,7 +11,7 @@ from sqlalchemy import (
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.rounds.models import (
     Round,
     VoidRequest,
@@ -27,7 +27,7 @@ def open_void_request(round_id: int) -> VoidRequest | None:
 
 def request_or_refuse(round_id: int) -> VoidRequest:
     """The motion to void that waits; refused when there is none."""
-    return found(open_void_request(round_id), NO_VOID_REQUEST)
+    return require_found(open_void_request(round_id), NO_VOID_REQUEST)
 
 
 def voided_before(cycle_id: int | None) -> int:

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people import independence
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
@@ -20,7 +20,7 @@ from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.voting.rounds import households, queries
 from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.models import Round
@@ -29,7 +29,7 @@ from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_(
     "审计员抽查%(round)s的名册登记：%(population)d人登记投过票，公开抽签问了其中%(asked)d人，%(confirmed)d人确认是本人投的，"
@@ -84,7 +84,7 @@ def draw(
     )
     db.session.add(sample)
     db.session.flush()
-    journal.write(by, "sample.draw", round_.ref, now, size=size, lot=lot.code)
+    journal.write_audit_entry(by, "sample.draw", round_.ref, now, size=size, lot=lot.code)
     return sample
 
 
@@ -98,9 +98,9 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
         for rank, entry in enumerate(chosen, start=1)
     )
     people = households.people_of(round_.id, chosen)
-    send(
+    send_notification(
         people,
-        say(ASKED_HOME if round_.unit == "household" else ASKED, round=round_.code),
+        build_message(ASKED_HOME if round_.unit == "household" else ASKED, round=round_.code),
         f"/rounds/{round_.code}/asked",
         now,
         at_once=sample.size <= 100,  # a sample may be of all who voted, and an SMS costs money
@@ -125,7 +125,7 @@ def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: da
     require(given in rules.ANSWERS, rules.UNKNOWN_ANSWER)
     sample = sample_queries.sample(round_.id, number)
     rows = {row.rank: row for row in sample_queries.asked(sample.id)}
-    _record(by, round_, sample, found(rows.get(rank), rules.NO_SAMPLE), given, now)
+    _record(by, round_, sample, require_found(rows.get(rank), rules.NO_SAMPLE), given, now)
 
 
 def _record(
@@ -135,7 +135,7 @@ def _record(
     require(asked.answer in (None, "unreached"), rules.ANSWERED)
     asked.answer, asked.answered_at, asked.by_id = given, now, by.id
     # the journal says that somebody answered, not what
-    journal.write(by, "sample.answer", round_.ref, now, sample=sample.number, rank=asked.rank)
+    journal.write_audit_entry(by, "sample.answer", round_.ref, now, sample=sample.number, rank=asked.rank)
 
 
 def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
@@ -149,7 +149,7 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     require(left == 0, rules.NOT_ALL_ASKED, left=left)
     figures = {name: sum(row.answer == code for row in rows) for code, name in _NAMES.items()}
     sample.reported_at = now
-    journal.write(by, "sample.report", round_.ref, now, sample=number, **figures)
+    journal.write_audit_entry(by, "sample.report", round_.ref, now, sample=number, **figures)
     reported, denied = (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
     if figures["denied"]:
         filled = denied % {"round": round_.code, "number": number, "denied": figures["denied"]}

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -53,7 +53,7 @@ class MarkAsked(Base):
 
 for table in ("mark_sample", "mark_asked"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "mark_sample_fixed",
     "mark_sample",
     when="UPDATE",
@@ -63,7 +63,7 @@ guard(
     ),
 )
 # Only the lot says who is asked, and nobody's answer changes once it was reported; a yes or no stays as given.
-guard(
+add_check_trigger(
     "mark_asked_drawn",
     "mark_asked",
     when="INSERT",
@@ -73,7 +73,7 @@ guard(
         "AND p.member_id = NEW.entry_id AND NEW.rank <= s.size)"
     ),
 )
-guard(
+add_check_trigger(
     "mark_asked_fixed",
     "mark_asked",
     when="UPDATE",

@@ -10,11 +10,11 @@ from sqlalchemy import func, select
 
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.rounds.households import row_of
 from micro_projects.voting.rounds.models import RollMark, RoundMember
 from micro_projects.voting.samples.models import MarkAsked, MarkSample
@@ -57,7 +57,7 @@ def samples(round_id: int) -> list[Counts]:
 def sample(round_id: int, number: int) -> MarkSample:
     """One of them; refused (404) when there is none."""
     query = select(MarkSample).where(MarkSample.round_id == round_id, MarkSample.number == number)
-    return found(db.session.scalar(query), NO_SAMPLE)
+    return require_found(db.session.scalar(query), NO_SAMPLE)
 
 
 def of_lot(lot_id: int) -> MarkSample:
@@ -84,7 +84,7 @@ class Drawn(NamedTuple):
 
 def drawn(sample: MarkSample) -> list[Drawn]:
     """Everybody drawn, in order; one statement."""
-    grid = another(Place, "grid")
+    grid = get_alias(Place, "grid")
     query = (
         select(
             MarkAsked.rank,
@@ -106,7 +106,7 @@ def drawn(sample: MarkSample) -> list[Drawn]:
 
 def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
     """By rank: name and household of who shares a drawn ballot, and no longer the household of who is listed."""
-    listed = another(RollEntry, "listed")
+    listed = get_alias(RollEntry, "listed")
     shares = (RoundMember.round_id == sample.round_id) & (RoundMember.voter_id == MarkAsked.entry_id)
     query = (
         select(MarkAsked.rank, Person.public_name, RollEntry.household)

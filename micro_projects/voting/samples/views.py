@@ -20,10 +20,10 @@ from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import queries as sample_queries
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import words
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.forms import Form, chosen, required
+from micro_projects.web.forms import Form, require_choice, required
 from micro_projects.web.preview import publish
 
 
@@ -40,7 +40,7 @@ class AnswerForm(Form):
     answer = RadioField(
         _l("名册上登记您投过票。是您本人投的吗？"),
         choices=[SelectChoice(code, _l(sample_rules.ANSWERS[code])) for code in ("yes", "no")],
-        validators=[chosen()],
+        validators=[require_choice()],
     )
     submit = SubmitField(lazy_pgettext("button", "回答"))
 
@@ -55,8 +55,8 @@ def samples(code: str) -> Any:
 def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
     if round_.unit == "household":
         form.size.label.text = _("抽查户数")
-    audits = independence.audits(me_or_none(), round_.path)
-    aside = not audits and may(me_or_none(), "sample.draw", round_.place_id, round_.path)
+    audits = independence.audits(get_actor_or_none(), round_.path)
+    aside = not audits and may(get_actor_or_none(), "sample.draw", round_.place_id, round_.path)
     page = render_template(
         "voting/sample.html",
         round=round_,
@@ -64,10 +64,10 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
         crumbs=pages.breadcrumbs(round_),
         samples=sample_queries.samples(round_.id),
         form=form,
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         marks=sum(queries.turnout(round_.id).values()),
         audits=audits,
-        aside=words(independence.NOT_INDEPENDENT, {}) if aside else (),
+        aside=translate_refusal(independence.NOT_INDEPENDENT, {}) if aside else (),
         may_draw=audits and round_.state in sample_rules.AFTER and not round_.imported,
     )
     return page, refused.refusal.status if refused else 200
@@ -77,7 +77,7 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
 @allow("sample.draw")
 def draw(code: str) -> Any:
     """Draw one; its population is disclosed now, its order once the public number is known."""
-    round_, form, by = queries.round_or_404(code), SampleForm(), me()
+    round_, form, by = queries.round_or_404(code), SampleForm(), get_actor()
     marks = sample_actions.marks(round_)
     return handle_form(
         form,
@@ -96,7 +96,7 @@ def sample(code: str, number: int) -> Any:
 
 
 def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Response:
-    by = me()
+    by = get_actor()
     sample_ = sample_actions.for_auditor(by, round_, number)
     page = render_template(
         "voting/sample_drawn.html",
@@ -108,16 +108,16 @@ def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Respon
         apart=sample_queries.living_apart(sample_) if round_.unit == "household" else {},
         channels=rules.CHANNELS,
         answers=sample_rules.answers(round_.unit),
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
     )
-    return ballot_pages.unkept(page, refused.refusal.status if refused else 200)
+    return ballot_pages.build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
 @bp.post("/rounds/<code>/samples/<int:number>/<int:rank>/<answer>")
 @allow("sample.draw")
 def record(code: str, number: int, rank: int, answer: str) -> Any:
     """What one of them said."""
-    round_, by = queries.round_or_404(code), me()
+    round_, by = queries.round_or_404(code), get_actor()
     return handle_form(
         None,
         lambda at: sample_actions.record(by, round_, number, rank, answer, at),
@@ -130,7 +130,7 @@ def record(code: str, number: int, rank: int, answer: str) -> Any:
 @allow("sample.draw")
 def report(code: str, number: int) -> Any:
     """Publish the figures."""
-    round_, by = queries.round_or_404(code), me()
+    round_, by = queries.round_or_404(code), get_actor()
     return handle_form(
         None,
         lambda at: sample_actions.report(by, round_, number, at),
@@ -148,7 +148,7 @@ def asked(code: str) -> Any:
 
 
 def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
-    mine = sample_queries.asked_of(round_.id, me().id)
+    mine = sample_queries.asked_of(round_.id, get_actor().id)
     if round_.unit == "household":
         form.answer.label.text = _("名册上登记您家投过票。是您或者家里人投的吗？")
         form.answer.choices = [
@@ -163,16 +163,16 @@ def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> R
         channel=_(rules.CHANNELS[mine[0][2]]) if mine else "",
         answers=sample_rules.answers(round_.unit),
         form=form,
-        refused=words(refused.refusal, refused.facts) if refused else (),
+        refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
     )
-    return ballot_pages.unkept(page, refused.refusal.status if refused else 200)
+    return ballot_pages.build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
 @bp.post("/rounds/<code>/asked")
 @allow("sample.answer")
 def answer(code: str) -> Any:
     """One's own answer."""
-    round_, form, by = queries.round_or_404(code), AnswerForm(), me()
+    round_, form, by = queries.round_or_404(code), AnswerForm(), get_actor()
     return handle_form(
         form,
         lambda at: sample_actions.answer(by, round_, form.answer.data, at),

@@ -11,7 +11,7 @@ from wtforms import SelectField, StringField, SubmitField, ValidationError
 from micro_projects.voting.counting.figures import exact
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.simulation.running import MOST_THRESHOLDS
-from micro_projects.web.forms import Form, MoneyField, at_most, narrow
+from micro_projects.web.forms import Form, MoneyField, at_most, to_half_width
 
 
 class SimulationForm(Form):
@@ -27,7 +27,7 @@ class SimulationForm(Form):
         _l("试算的最低得分"),
         [at_most(60)],
         description=_l("最多三个，用空格隔开，例如 5 20 50。不填就用今年实施细则的最低得分。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     submit = SubmitField(_l("比较"))
 

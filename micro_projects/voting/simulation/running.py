@@ -190,4 +190,4 @@ def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | 
 def looked(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:
     """Journal that somebody compared rules, and over what."""
     require_quiet(by, cycle.place_id, cycle.path)
-    journal.write(by, "round.simulate", cycle.ref, now, source=source)
+    journal.write_audit_entry(by, "round.simulate", cycle.ref, now, source=source)

@@ -18,11 +18,11 @@ from micro_projects.voting.simulation import running as simulation
 from micro_projects.voting.simulation.forms import SimulationForm
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
-from micro_projects.web.formatting import named
-from micro_projects.web.transactions import act
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.formatting import get_place_name
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/c/<place>/<int:year>/simulation")
@@ -31,7 +31,7 @@ def simulation_page(place: str, year: int) -> Any:
     """Choose what to count again."""
     cycle = cycles.cycle(place, year)
     try:
-        simulation.require_quiet(me(), cycle.place_id, cycle.path)
+        simulation.require_quiet(get_actor(), cycle.place_id, cycle.path)
     except Refused as refused:
         return _page(place, cycle, None, None, refused), refused.refusal.status
     return _page(place, cycle, SimulationForm(formdata=None), None, None)
@@ -41,7 +41,7 @@ def simulation_page(place: str, year: int) -> Any:
 @allow("round.simulate")
 def simulate(place: str, year: int) -> Any:
     """Count by every rule. Nothing is kept but that it was looked at."""
-    cycle, form, by = cycles.cycle(place, year), SimulationForm(), me()
+    cycle, form, by = cycles.cycle(place, year), SimulationForm(), get_actor()
     simulation.require_quiet(by, cycle.place_id, cycle.path)
     if not form.validate():
         return _page(place, cycle, form, None, None), 422
@@ -49,7 +49,7 @@ def simulate(place: str, year: int) -> Any:
         found, source = _counted(cycle, form)
     except Refused as refused:
         return _page(place, cycle, form, None, refused), refused.refusal.status
-    with act() as at:
+    with begin_write() as at:
         simulation.looked(by, cycle, source, at)
     return _page(place, cycle, form, found, None)
 
@@ -66,7 +66,7 @@ def simulation_sample(place: str, year: int) -> Response:
 def _counted(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.Compared, str]:
     """The comparison and what it is of, outside any transaction that writes."""
     sent = form.file.data
-    with concurrency_limit.seat():
+    with concurrency_limit.acquire_slot():
         if sent and sent.filename:
             data = sent.stream.read(simulation.LARGEST + 1)
             require(len(data) <= simulation.LARGEST, simulation.TOO_BIG)
@@ -96,9 +96,9 @@ def _page(
         year=cycle.year,
         form=form,
         found=found,
-        extra=lines(refused) if refused else [],
+        extra=format_refusal_lines(refused) if refused else [],
         crumbs=[
-            (named(place), f"/c/{place.code}"),
+            (get_place_name(place), f"/c/{place.code}"),
             (_("%(year)s年", year=cycle.year), f"/c/{place.code}/{cycle.year}"),
         ],
     )

@@ -129,7 +129,7 @@ def _asked_for() -> str:
 
 
 @contextmanager
-def binding() -> Iterator[None]:
+def force_chinese() -> Iterator[None]:
     """Inside, everything is said in Chinese, the binding language, whoever asked: for what is printed or kept."""
     if not has_request_context():
         yield

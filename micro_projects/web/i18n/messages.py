@@ -30,7 +30,7 @@ class Sentence:
 
     def chinese(self) -> str:
         """The binding text."""
-        return fill(self.msgid, self.kept(), "zh")
+        return format_message(self.msgid, self.kept(), "zh")
 
 
 @unpacks_until("text_hash")
@@ -47,12 +47,12 @@ class AgendaDue(NamedTuple):
     """By when the council has to have decided, where the procedure names a day."""
 
 
-def say(msgid: str, **facts: Any) -> Sentence:
+def build_message(msgid: str, **facts: Any) -> Sentence:
     """A sentence: ``say(N_("…%(title)s…"), title=…)``."""
     return Sentence(msgid, facts)
 
 
-def fill(text: str, kept: Mapping[str, Any], lang: str) -> str:
+def format_message(text: str, kept: Mapping[str, Any], lang: str) -> str:
     """`text` (already in `lang`) with kept facts shown in that language."""
     return text % {name: _show(value, lang) for name, value in kept.items()} if kept else text
 
@@ -76,7 +76,7 @@ def _show(value: Any, lang: str) -> Any:
         return ("、" if lang == "zh" else ", ").join(value["names"])  # zh only
     if "said" in value:
         said = [(one["msgid"], one["facts"]) for one in value["said"]]
-        texts = [fill(msgid if lang == "zh" else _(msgid), facts, lang) for msgid, facts in said]
+        texts = [format_message(msgid if lang == "zh" else _(msgid), facts, lang) for msgid, facts in said]
         return ("" if lang == "zh" else " ").join(texts)
     if "money" in value:
         return str(Money(value["money"]))

@@ -14,9 +14,9 @@ from typing import Any
 from flask import Response, request
 from flask_babel import gettext as _
 
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.downloads import save_as
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.render import typeset
 
 NARROW = 8.5
@@ -41,15 +41,15 @@ class Document:
     """In large print, for who needs it: as many pages as that takes."""
 
 
-def printed(document: Callable[[], Document], name: str) -> Response:
+def send_pdf(document: Callable[[], Document], name: str) -> Response:
     """The document as a file called ``<name>.pdf``; `document` is asked in Chinese."""
-    with binding():
+    with force_chinese():
         made = document()
         data = {**frame(made.title, made.office, made.mark), "roomy": True, "pieces": list(made.pieces)}
         data["watermark"] = str(made.watermark)
         if made.large:
             data["paper"] = "large"
-    with seat():
+    with acquire_slot():
         return pdf(typeset("document", data, dated=made.dated), name)
 
 

@@ -160,7 +160,7 @@ def _lacking(char: str) -> bool:
 
 
 @lru_cache(maxsize=16)  # a notice's sheets all have the same one
-def drawn_code(address: str, error: str = "m") -> str:
+def draw_qr_code(address: str, error: str = "m") -> str:
     """The square code of an address, as an SVG of lines. Its address is long: level M still survives a smudge."""
     return _drawn(segno.make(address, error=error, micro=False))
 

@@ -20,7 +20,7 @@ from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RollEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -32,7 +32,7 @@ OWN = "三只猫坐在旧沙发上看雨停"
 @pytest.fixture
 def residents(inside, founded):
     """The roll: two without an account whose telephone is known, and one whose is not."""
-    with act() as at:
+    with begin_write() as at:
         db.session.execute(update(RollEntry).values(removed_at=at, removed_reason="moved"))
         made = [
             people.add_person(CLOCK_ACTOR, name, at, phone=phone, national_id=number)
@@ -172,7 +172,7 @@ def test_a_forgotten_password_is_renewed_by_the_telephone_on_the_roll(client, ap
 
 
 def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provider):
-    with act():
+    with begin_write():
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD})
     new = {"phone": "13900000077", "national_id": "110105194912310038"}
@@ -196,7 +196,7 @@ def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provide
 
 
 def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, residents, provider):
-    with act():
+    with begin_write():
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     visits, new = Visits(app, clock), {"phone": "13900000077", "national_id": "110105194912310038"}
     page, browser = visits.opens("resident01", "/account/phone"), visits.browser("resident01")
@@ -216,7 +216,7 @@ def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, resid
 
 
 def test_a_press_that_is_named_again_spares_no_number_and_brings_no_old_code(app, clock, residents, provider):
-    with act():
+    with begin_write():
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     new = {"phone": "13900000077", "national_id": "110105194912310038", "once": "1", "once-first": "a" * 64}
     visits = Visits(app, clock)
@@ -224,7 +224,7 @@ def test_a_press_that_is_named_again_spares_no_number_and_brings_no_old_code(app
     sent(app)
     visits.sends("resident01", "/account/phone", 422, **new | {"national_id": "NEW0000001"})
     clock.forward(timedelta(minutes=11))
-    with act():
+    with begin_write():
         db.session.execute(text("DELETE FROM sent_form"))  # as after two days
     visits.sends("resident01", "/account/phone", **new)
     sent(app)
@@ -232,7 +232,7 @@ def test_a_press_that_is_named_again_spares_no_number_and_brings_no_old_code(app
 
 
 def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider):
-    with act():
+    with begin_write():
         people.keep_secret(residents[2].id, "mail", "three@example.cn")
     sign_in(client)
     client.post(f"{AT}/codes/{residents[2].token}")
@@ -253,7 +253,7 @@ def test_two_who_press_together_send_one_code_to_each(app, founded, residents, p
     worker, place = founded.actor("worker1", clock.now()), founded.place()
     [mine], [theirs] = (message_actions.in_turns(place, clock.now()) for _ in range(2))
     for some, expected in ((mine[:1], 1), (theirs, 1), (mine, 0)):
-        with act() as at:
+        with begin_write() as at:
             assert message_actions.send_to_waiting(worker, place, some, at) == expected
     with counted() as asked:
         sent(app)

@@ -23,8 +23,8 @@ from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions as rounds
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.founded import PASSWORD
 from support.people import People
@@ -49,7 +49,7 @@ def sent(app, clock=None, forward=timedelta()):
 
 
 def choose(story, login, channel, least=0, address=""):
-    with act() as at:
+    with begin_write() as at:
         actions.choose(story.actor(login), channel, least, address, at)
 
 
@@ -57,14 +57,16 @@ def choose(story, login, channel, least=0, address=""):
 def test_at_once_what_has_a_deadline_the_rest_as_one_in_the_evening(story, provider, clock):
     choose(story, "resident02", "mail", address="two@example.cn")
     person = story.actor("resident02").id
-    with act() as at:
+    with begin_write() as at:
         for n in range(30):
-            inbox.send([person], say("路灯修好了%(n)d处。", n=1), "/projects/A", at)
-            inbox.send([person], say("《%(t)s》有人回答。", t=f"提案{n}"), "/x", at)
+            inbox.send_notification([person], build_message("路灯修好了%(n)d处。", n=1), "/projects/A", at)
+            inbox.send_notification([person], build_message("《%(t)s》有人回答。", t=f"提案{n}"), "/x", at)
     sent(story.app)
     assert provider.mails == []
-    with act() as at:
-        inbox.send([person], say("请在%(until)s以前答复。", until=at + timedelta(days=2)), "/y", at)
+    with begin_write() as at:
+        inbox.send_notification(
+            [person], build_message("请在%(until)s以前答复。", until=at + timedelta(days=2)), "/y", at
+        )
     sent(story.app)
     (first,) = provider.mails
     assert first["To"] == "two@example.cn"
@@ -77,7 +79,7 @@ def test_at_once_what_has_a_deadline_the_rest_as_one_in_the_evening(story, provi
 
 
 def test_everybody_on_the_roll_hears_of_the_vote_and_no_voter_is_reminded(story, provider, clock):
-    with act() as at:
+    with begin_write() as at:
         for n in range(3):
             one = people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}")
             people.enrol(story.founded.community, None, one.id, f"9-90{n}", at)
@@ -114,9 +116,9 @@ def test_what_fails_is_tried_again_and_what_cannot_arrive_ends_quietly(story, pr
     choose(story, "resident02", "sms")
     choose(story, "resident04", "mail", address="gone@example.cn")
     provider.answers += [503, 429]
-    with act() as at:
-        until = say("请在%(until)s以前答复。", until=at + timedelta(days=2))
-        inbox.send([story.actor("resident02").id, story.actor("resident04").id], until, "/y", at)
+    with begin_write() as at:
+        until = build_message("请在%(until)s以前答复。", until=at + timedelta(days=2))
+        inbox.send_notification([story.actor("resident02").id, story.actor("resident04").id], until, "/y", at)
     sent(story.app)
     sent(story.app)
     assert len(provider.told) == 1, "not before its pause is over"
@@ -130,10 +132,10 @@ def test_what_fails_is_tried_again_and_what_cannot_arrive_ends_quietly(story, pr
 
 def test_an_administrator_of_one_community_reads_of_its_messages_alone(story, provider, clock, client):
     choose(story, "resident04", "mail", address="gone@example.cn")
-    with act() as at:
-        inbox.send(
+    with begin_write() as at:
+        inbox.send_notification(
             [story.actor("resident04").id],
-            say("请在%(until)s以前答复。", until=at + timedelta(days=2)),
+            build_message("请在%(until)s以前答复。", until=at + timedelta(days=2)),
             "/y",
             at,
         )
@@ -156,9 +158,12 @@ def test_an_administrator_of_one_community_reads_of_its_messages_alone(story, pr
 
 def test_whoever_dies_while_sending_loses_nothing(story, provider, clock):
     choose(story, "resident02", "sms")
-    with act() as at:
-        inbox.send(
-            [story.actor("resident02").id], say("请在%(u)s以前答复。", u=at + timedelta(days=2)), "/y", at
+    with begin_write() as at:
+        inbox.send_notification(
+            [story.actor("resident02").id],
+            build_message("请在%(u)s以前答复。", u=at + timedelta(days=2)),
+            "/y",
+            at,
         )
     tick(story.app)
 
@@ -200,13 +205,13 @@ def test_nobody_is_woken():
 def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, provider):
     choose(story, "resident02", "mail", address="two@example.cn")
     choose(story, "resident03", "")
-    with act() as at:
+    with begin_write() as at:
         phones = [f"139{n:08d}" for n in range(2 * rules.SENT_ON + 1)]
         many = [people.add_person(CLOCK_ACTOR, "周一", at, phone=phone).id for phone in phones]
         for person in (story.actor("resident02").id, story.actor("resident03").id, *many):
-            inbox.send(
+            inbox.send_notification(
                 [person],
-                say("请%(n)d号在%(until)s以前答复。", n=person, until=at + timedelta(days=2)),
+                build_message("请%(n)d号在%(until)s以前答复。", n=person, until=at + timedelta(days=2)),
                 "/y",
                 at,
             )
@@ -226,7 +231,7 @@ def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, 
     followed = [story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明")]
     sent(story.app)
     choose(story, "resident30", "mail", address="thirty@example.cn")
-    with act() as at:
+    with begin_write() as at:
         for one in followed:
             inbox.let_follow([story.actor("resident30").id], one.ref, at)
             hooks.moved(one, "screen_in", at)
@@ -239,16 +244,16 @@ def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, 
 
 @pytest.mark.parametrize(("days", "told"), [(3, 1), (-3, 0)])
 def test_who_chose_nothing_hears_at_once_of_a_meeting_to_come(story, provider, days, told):
-    with act() as at:
+    with begin_write() as at:
         starts = {"moment": (at + timedelta(days=days)).isoformat()}
-        called = say(CALLED, session="FT-LH-2026-S1", at=starts, venue="活动室")
-        inbox.send([story.actor("resident02").id], called, "/desk", at)
+        called = build_message(CALLED, session="FT-LH-2026-S1", at=starts, venue="活动室")
+        inbox.send_notification([story.actor("resident02").id], called, "/desk", at)
     sent(story.app)
     assert len(provider.sms) == told
 
 
 def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_refused(story, provider, clock):
-    with act() as at:
+    with begin_write() as at:
         two = [people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}").id for n in range(2)]
         for n, one in enumerate(two):
             people.enrol(story.founded.community, None, one, f"9-90{n}", at)
@@ -259,7 +264,7 @@ def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_re
     story.to(rules.awake(story.round.opens_at, ZONE))
     sent(story.app)
     voter, round_, ballot = people_queries.actor(two[0], clock.now()), story.round, Ballot((story.codes[0],))
-    with act(shared=True) as at:
+    with begin_write(shared=True) as at:
         rounds.cast(voter, round_, ballot, "", at)
     story.to(rules.awake(story.round.closes_at - timedelta(hours=20), ZONE))
     sent(story.app)
@@ -269,7 +274,7 @@ def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_re
 
 @pytest.mark.each_database
 def test_a_call_to_vote_that_still_waits_does_not_leave_once_the_round_is_void(story, provider, clock):
-    with act() as at:
+    with begin_write() as at:
         one = people.add_person(CLOCK_ACTOR, "无账号", at, phone="13900000000")
         people.enrol(story.founded.community, None, one.id, "9-901", at)
     choose(story, "resident03", "wecom", VOTE, "zhang.san")

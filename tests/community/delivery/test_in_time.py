@@ -33,8 +33,8 @@ from micro_projects.voting.codes import notifications as codes
 from micro_projects.voting.keepers import notifications as keepers
 from micro_projects.voting.paper import notifications as paper
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.voting import Story
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -50,7 +50,7 @@ def story(inside, clock, founded):
 @pytest.fixture
 def person(story):
     """On the roll with a telephone, and without an account."""
-    with act() as at:
+    with begin_write() as at:
         one = people.add_person(CLOCK_ACTOR, "周一", at, phone=PHONE, national_id=NUMBER)
         people.enrol(story.founded.community, None, one.id, "9-901", at)
     return one.id
@@ -68,22 +68,22 @@ def heard(story, provider, after=timedelta(), phone=PHONE):
 
 def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provider, client):
     worker, place = story.actor("worker1"), story.founded.place()
-    with act() as at:
+    with begin_write() as at:
         activating.choose(person, "", "hash", at)
-    with act() as at:
+    with begin_write() as at:
         activating.issue(worker, place, drawn := activating.draw([person]), at)
     client.post("/activate", data={"code": drawn[person]})
     client.post("/activate/password", data={"password": "三只猫坐在旧沙发上看雨停"})
     assert "用激活码重设过" in heard(story, provider)[-1]
-    with story.app.test_request_context(), act() as at:
+    with story.app.test_request_context(), begin_write() as at:
         details = resident_actions.Details(household="9-902")
         resident_actions.mend_resident(worker, place, queries.entry_of(person), details, at)
     assert "更正了您在名册上的信息" in heard(story, provider)[-1]
 
 
 def test_a_day_to_come_is_a_deadline(story, person, provider):
-    with act() as at:
-        inbox.send([person], say(ANSWER, until={"day": "2020-01-01"}), "/past", at)
+    with begin_write() as at:
+        inbox.send_notification([person], build_message(ANSWER, until={"day": "2020-01-01"}), "/past", at)
         seats.remind(CLOCK_ACTOR, person, at.date() + timedelta(days=30), "FT-LH", at)
     (text,) = heard(story, provider)
     assert "您的议事会任期" in text
@@ -104,7 +104,7 @@ def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, 
         (discussion.send, discussion.COMMENTED, 0),
         (discussion.send, discussion.MERGE_OFFERED, 1),
     ):
-        with act() as at:
+        with begin_write() as at:
             send([person], msgid, proposal, at)
         before += told
         assert len(heard(story, provider)) == before, msgid
@@ -115,7 +115,7 @@ def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, 
     [pytest.param("还没有登记张贴，请今天贴上", marks=pytest.mark.unhung), "已期满，请今天中午12点前核对"],
 )
 def test_a_worker_hears_that_the_sheet_or_the_letter_box_is_due_today(story, provider, due):
-    with act():
+    with begin_write():
         people.keep_secret(story.actor("worker1").id, "phone", PHONE)
     story.open_cycle()
     notice = db.session.query(Notice).filter_by(kind="C1").one()
@@ -127,20 +127,20 @@ def test_a_worker_hears_that_the_sheet_or_the_letter_box_is_due_today(story, pro
 def test_a_confidential_case_is_told_of_at_once_and_once_a_day(story, person, provider):
     for after, so_far in ((timedelta(), 1), (timedelta(hours=1), 1), (timedelta(hours=23), 2)):
         story.clock.forward(after)
-        with act() as at:
+        with begin_write() as at:
             mediation.tell([person, None], at)
         assert len(heard(story, provider)) == so_far
 
 
 def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, person, provider):
     provider.answers += [503]
-    with act() as at:
-        inbox.send([person], say(ANSWER, until=at + timedelta(hours=1)), "/soon", at)
+    with begin_write() as at:
+        inbox.send_notification([person], build_message(ANSWER, until=at + timedelta(hours=1)), "/soon", at)
     heard(story, provider)
     provider.told.clear()
-    with act() as at:
-        late = say("应在%(until)s前办完，已经逾期。", until=at - timedelta(days=1))
-        inbox.send([person], late, "/late", at, at_once=True)
+    with begin_write() as at:
+        late = build_message("应在%(until)s前办完，已经逾期。", until=at - timedelta(days=1))
+        inbox.send_notification([person], late, "/late", at, at_once=True)
     (text,) = heard(story, provider, timedelta(hours=2))
     assert "已经逾期" in text
     assert sorted(one.state for one in db.session.query(Dispatch)) == ["late", "sent"]
@@ -149,9 +149,11 @@ def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, pers
 @pytest.mark.each_database
 def test_who_has_no_inbox_to_open_has_an_sms_for_each_matter(story, person, provider):
     other = story.actor("resident02").id
-    with act() as at:
+    with begin_write() as at:
         for n in range(rules.APART + 3):
-            inbox.send([person, other], say(ANSWER, until=at + timedelta(days=2)), f"/matter/{n}", at)
+            inbox.send_notification(
+                [person, other], build_message(ANSWER, until=at + timedelta(days=2)), f"/matter/{n}", at
+            )
     texts = heard(story, provider)
     assert sorted(int(re.search(r"/matter/(\d)", one)[1]) for one in texts) == [*range(rules.APART + 1)]
     assert sum("还有 2 条" in one for one in texts) == 1
@@ -159,26 +161,30 @@ def test_who_has_no_inbox_to_open_has_an_sms_for_each_matter(story, person, prov
 
 
 def test_of_two_letters_of_one_matter_the_later_is_sent(story, person, provider):
-    with act() as at:
+    with begin_write() as at:
         for venue in ("活动室", "图书室"):
             starts = {"moment": (at + timedelta(days=3)).astimezone(ZONE).isoformat()}
-            inbox.send([person], say(MOVED, session="S1", at=starts, venue=venue, reason="维修"), "/s", at)
+            inbox.send_notification(
+                [person], build_message(MOVED, session="S1", at=starts, venue=venue, reason="维修"), "/s", at
+            )
     (text,) = heard(story, provider)
     assert "图书室" in text
 
 
 def test_the_later_is_sent_also_when_the_earlier_waited_for_the_evening(story, person, provider):
-    with act() as at:
+    with begin_write() as at:
         db.session.add(DeliveryChoice(person_id=person, channel="sms", least=ORDINARY))
         for venue, at_once in (("活动室", False), ("图书室", True)):
-            inbox.send([person], say("改在%(venue)s。", venue=venue), "/s", at, at_once=at_once)
+            inbox.send_notification(
+                [person], build_message("改在%(venue)s。", venue=venue), "/s", at, at_once=at_once
+            )
     (text,) = heard(story, provider)
     assert "图书室" in text
 
 
 def test_a_voter_hears_at_once_of_what_is_done_with_their_vote(story, person, provider):
     round_ = SimpleNamespace(code="R1", unit="person")
-    with act() as at:
+    with begin_write() as at:
         codes.printed([person], round_, at)
         codes.checked_in([person], round_, SimpleNamespace(venue="活动室"), at)
         paper.handed_in([person], round_, at)
@@ -189,7 +195,7 @@ def test_a_voter_hears_at_once_of_what_is_done_with_their_vote(story, person, pr
 @pytest.mark.parametrize("hours", [1, -1])
 def test_a_keeper_whom_a_round_waits_for_is_told_also_after_its_time(story, person, provider, step, hours):
     provider.answers += [503]
-    with act() as at:
+    with begin_write() as at:
         until = at + timedelta(hours=hours)
         keepers.ask([person], SimpleNamespace(code="R1", opens_at=until), "", step, until, at)
     heard(story, provider)
@@ -201,12 +207,12 @@ def test_a_keeper_whom_a_round_waits_for_is_told_also_after_its_time(story, pers
 def test_who_chose_nothing_hears_of_what_is_overdue(story, person, provider):
     proposal = SimpleNamespace(code="P1", title="长者饭堂")
     question = SimpleNamespace(token="q", answer_by=None)
-    with act() as at:
+    with begin_write() as at:
         discussion.asked([person], discussion.ANSWER_LATE, proposal, question, at)
         proposals.send([person], proposals.APPEAL_LATE, proposal, at, until=at - timedelta(hours=1))
         proposals.send([person], proposals.OVERDUE, proposal, at, step="初审")
     assert len(heard(story, provider)) == 3
-    with act() as at:
+    with begin_write() as at:
         discussion.send([person], discussion.OPINION_LATE, proposal, at)
         discussion.send([person], discussion.LEGALITY_LATE, proposal, at)
         mediation.remind([person], "FT-LH", at)
@@ -217,12 +223,12 @@ def test_who_chose_nothing_hears_of_what_is_overdue(story, person, provider):
 @pytest.mark.parametrize("cancelled", [False, True])
 def test_the_call_to_a_meeting_does_not_leave_once_that_is_moved_or_cancelled(story, provider, cancelled):
     council = Council(story.app, story.clock, story.founded)
-    with act():
+    with begin_write():
         people.keep_secret(council.member(1).id, "phone", PHONE)
     story.clock.move_to(story.clock.now().astimezone(ZONE).replace(hour=22))
     council.convene("楼道", days=5)
     assert heard(story, provider) == []
-    with act() as at:
+    with begin_write() as at:
         if cancelled:
             convening.cancel(council.moderator, council.session, "台风", at)
         else:

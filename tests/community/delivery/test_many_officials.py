@@ -15,7 +15,7 @@ from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 MANY = 505
@@ -28,11 +28,11 @@ def visits(inside: Flask, clock: ManualClock) -> Visits:
 
 @pytest.fixture
 def officials(visits: Visits, founded: Founded) -> list[int]:
-    with act() as now:
+    with begin_write() as now:
         by, place = founded.actor("admin", now), places.place("FT-LH")
         made = [actions.add_person(by, "周一", now, phone=f"1370000{n:04d}").id for n in range(MANY)]
         for one in made:
-            actions.hold(by, place.id, one, "mediator", now.date(), None, now)
+            actions.add_role_holding(by, place.id, one, "mediator", now.date(), None, now)
     return made
 
 

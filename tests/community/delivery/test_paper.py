@@ -17,7 +17,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.voting import Story
 
@@ -30,7 +30,7 @@ PRINT = "打印通知条（PDF）"
 def story(inside, clock, founded, provider):
     """Ideas are asked for; on the roll are two who share a door, one without a door, one with a telephone, one account."""
     made = Story(inside, clock, founded)
-    with act() as at:
+    with begin_write() as at:
         db.session.execute(
             update(RollEntry)
             .where(RollEntry.person_id != made.actor("resident01").id)
@@ -112,7 +112,7 @@ def test_a_file_printed_again_has_no_door_of_another_community(client, story):
     sent(story)
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     pressed(client)
-    with act() as at:
+    with begin_write() as at:
         moves = db.session.query(RollEntry).filter_by(household="9-901").first()
         moves.removed_at, moves.removed_reason = at, "moved"
         db.session.flush()

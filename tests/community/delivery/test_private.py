@@ -12,7 +12,7 @@ from micro_projects.deliberation.conduct import notifications as conduct
 from micro_projects.neighbourhood.exchange import notifications as needs
 from micro_projects.neighbourhood.service_requests import notifications as matters
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.voting import Story
 
@@ -27,7 +27,7 @@ def story(inside, clock, founded):
 def mailed(story, provider, write):
     """All that is sent to somebody who wants everything."""
     choose(story, "resident02", "mail", address="two@example.cn")
-    with act() as at:
+    with begin_write() as at:
         write([story.actor("resident02").id], at)
     sent(story.app, story.clock, timedelta(days=1))
     return "".join(one["Subject"] + one.get_content() for one in provider.mails)
@@ -41,7 +41,9 @@ def matter(story, topic):
 @pytest.mark.each_database
 def test_who_reported_dishonesty_is_told_only_until_when_to_look(story, provider, client):
     one = matter(story, "honesty")
-    told = mailed(story, provider, lambda who, at: matters.to(who, matters.ASK_AGAIN, one, at))
+    told = mailed(
+        story, provider, lambda who, at: matters.notify_about_request(who, matters.ASK_AGAIN, one, at)
+    )
     assert [word for word in ("长者饭堂", "M-17", "反映", "matters") if word in told] == []
     assert last_minute(one.due_at, lang="zh") in told
     client.post("/sign-in", data={"login": "resident02", "password": PASSWORD, "next": ""})
@@ -51,7 +53,7 @@ def test_who_reported_dishonesty_is_told_only_until_when_to_look(story, provider
 @pytest.mark.parametrize(("topic", "msgid"), [("work", matters.ANSWERED), ("honesty", matters.TO_ANSWER)])
 def test_a_defect_is_named_and_so_is_what_an_office_must_answer(story, provider, topic, msgid):
     assert "长者饭堂" in mailed(
-        story, provider, lambda who, at: matters.to(who, msgid, matter(story, topic), at)
+        story, provider, lambda who, at: matters.notify_about_request(who, msgid, matter(story, topic), at)
     )
 
 

@@ -19,8 +19,8 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.proxy import certified
 
 pytestmark = pytest.mark.founded
@@ -33,10 +33,10 @@ def visits(inside, clock, founded):
 
 def written(visits, login, channel, address="", words="请答复。"):
     """A letter waits in the queue."""
-    with act() as at:
+    with begin_write() as at:
         who = people.actor(people.account(login).person_id, at)
         actions.choose(who, channel, 0, address, at)
-        inbox.send([who.id], say("%(words)s", words=words), "/desk", at, at_once=True)
+        inbox.send_notification([who.id], build_message("%(words)s", words=words), "/desk", at, at_once=True)
     tick(visits.app)
 
 
@@ -69,11 +69,13 @@ def test_the_longest_reason_leaves_room_for_what_to_do_and_where(visits, provide
 
 def test_wecom_is_told_whole_matters_and_how_many_more_there_are(visits, provider):
     words = "三号楼前坡道加装扶手和防滑条的提案有了新的答复，请查看。" * 2
-    with act() as at:
+    with begin_write() as at:
         who = people.actor(people.account("resident02").person_id, at)
         actions.choose(who, "wecom", 0, "two", at)
         for n in range(15):
-            inbox.send([who.id], say("%(words)s", words=words), f"/matter/{n}", at, at_once=True)
+            inbox.send_notification(
+                [who.id], build_message("%(words)s", words=words), f"/matter/{n}", at, at_once=True
+            )
     tick(visits.app)
     assert sent(visits) == ["sent"]
     (text,) = texts_told(provider)

@@ -18,8 +18,8 @@ from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.disclosure.redactions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.voting import Story
 
@@ -35,17 +35,17 @@ def story(inside, clock, founded) -> Story:
 def followed(story: Story, founded, *names: str) -> int:
     """One act says the same of each name, about a project that is followed; the first entry's index."""
     place, follower = founded.place(), story.actor("resident02").id
-    with act() as now:
+    with begin_write() as now:
         ref = Subject("project", journal.new_subject("project", CODE, place.id, place.path).id)
         inbox.let_follow([follower], ref, now)
         about = {"place_id": place.id, "path": place.path, "at": now, "ref": ref, "code": CODE}
-        said = [say("经办人%(who)s收到一封信。", who=name) for name in names]
+        said = [build_message("经办人%(who)s收到一封信。", who=name) for name in names]
         entries = [disclose("deliberation.agenda_opinion", one, **about) for one in said]
         return entries[0].index
 
 
 def withhold(story: Story, index: int) -> str:
-    with act() as now:
+    with begin_write() as now:
         entry, log = queries.entry("QH", index)
         row = redactions.request(story.actor("officer"), entry, log, ["text"], "personal", "第四十七条", now)
         redactions.confirm(story.actor("district"), row, log, now)
@@ -59,7 +59,7 @@ def test_inbox_and_own_data_lack_it_until_an_appeal_is_upheld(story: Story, foun
         assert "张三" not in shown
         assert "李四" in shown
         assert "这条消息的内容已遮盖" in shown
-    with act() as now:
+    with begin_write() as now:
         row = queries.case(code).redaction
         redactions.appeal(story.actor("resident03"), row, "应当公开。", now)
         redactions.decide_appeal(story.actor("officer2"), row, True, now)
@@ -73,7 +73,7 @@ def test_a_message_that_has_not_left_leaves_without_it(
     choose(story, "resident02", "mail", address="two@example.cn")
     index = followed(story, founded, "张三", "李四")
     if queued:
-        with act() as now:
+        with begin_write() as now:
             delivery.send_on(story.actor("resident02").id, now)
     withhold(story, index)
     sent(story.app, clock, timedelta(days=1))
@@ -97,7 +97,7 @@ def test_a_letter_of_an_earlier_release_has_a_copy_that_is_neither_shown_nor_sen
 ) -> None:
     choose(story, "resident03", "mail", address="three@example.cn")
     index = followed(story, founded, "张三")
-    with act() as now:
+    with begin_write() as now:
         entry, reader = queries.entry("QH", index)[0], story.actor("resident03").id
         inbox.put(
             [reader], entry.sentence, entry.sentence_facts, "", now, weight=0, subject_id=entry.subject_id

@@ -19,7 +19,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.conditions.queries import freeze_by
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import CONDITIONS, Story
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -83,7 +83,7 @@ class Diary:
 def test_a_voter_and_an_author_who_lacks_a_consent(inside, clock, founded, provider):
     story = Story(inside, clock, founded)
     voter, author = "13900000001", "author@example.cn"
-    with act() as at:
+    with begin_write() as at:
         one = people.add_person(CLOCK_ACTOR, "周一", at, phone=voter)
         people.enrol(founded.community, None, one.id, "9-901", at)
         actions.choose(story.actor("resident01"), "mail", 1, author, at)
@@ -93,7 +93,7 @@ def test_a_voter_and_an_author_who_lacks_a_consent(inside, clock, founded, provi
     ready, _lacks = story.advance(
         {"长者饭堂": 60_000, "夜间照明": 45_000}, [c for c in CONDITIONS if c != "consent"]
     )
-    with act() as at:
+    with begin_write() as at:
         story.meet([ready], ["consent"], at)
     diary.go(datetime(2026, 3, 18, 9, tzinfo=ZONE))
     fixed = freeze_by(story.cycle)

@@ -11,7 +11,7 @@ from PIL import Image
 
 from micro_projects.cli.main import attach
 from micro_projects.community.files import actions, preparing, rules, storage
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -23,8 +23,8 @@ def photo(founded, shade: int) -> str:
     Image.new("RGB", (64, 48), (shade, 0, 0)).save(body, "JPEG")
     body.seek(0)
     prepared = preparing.prepare(body)
-    with act() as now:
-        return actions.keep(
+    with begin_write() as now:
+        return actions.attach_file(
             founded.actor("worker1", now), prepared, None, place.id, place.path, "路灯", now
         ).token
 

@@ -14,7 +14,7 @@ from micro_projects.community.files.preparing import prepare
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 from support.terms import leaves
@@ -27,8 +27,8 @@ def keep(founded, clock):
     def kept(body=None, by="worker1", public=True, alt="路口积水，约半米宽"):
         ready = prepare(BytesIO(body or picture()))
         place = founded.place()
-        with act() as now:
-            row = actions.keep(
+        with begin_write() as now:
+            row = actions.attach_file(
                 founded.actor(by, now), ready, None, place.id, place.path, alt, now, public=public
             )
             return row.token
@@ -118,7 +118,7 @@ def test_a_photo_without_words_is_refused(keep):
 def test_a_public_file_is_never_hidden_again_nor_removed(keep):
     token = keep()
     for statement in ("UPDATE file SET public = false", "DELETE FROM file", "UPDATE file SET sha256 = token"):
-        with pytest.raises(Exception, match="refused"), act():
+        with pytest.raises(Exception, match="refused"), begin_write():
             db.session.execute(db.text(statement))
     assert queries.file(token).public
 

@@ -19,7 +19,7 @@ from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -32,8 +32,8 @@ def aged(token: str, hours: float, name: str = "") -> None:
 def test_what_no_row_names_is_removed_after_a_day(inside, founded, clock, caplog):
     kept, shown, fresh = (prepare(BytesIO(PDF)) for _ in range(3))
     place = founded.place()
-    with act() as now:
-        actions.keep(founded.actor("worker1", now), kept, None, place.id, place.path, "报价单", now)
+    with begin_write() as now:
+        actions.attach_file(founded.actor("worker1", now), kept, None, place.id, place.path, "报价单", now)
     torn = storage.new_token()
     folder = storage.folder(torn).with_name(f".{torn}")
     folder.mkdir(parents=True)
@@ -65,9 +65,11 @@ def test_what_no_row_names_is_removed_after_a_day(inside, founded, clock, caplog
 def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founded, settings):
     destroyed, newer = (prepare(BytesIO(PDF)) for _ in range(2))
     place = founded.place()
-    with act() as now:
-        actions.keep(founded.actor("worker1", now), destroyed, None, place.id, place.path, "报价单", now)
-    with act():
+    with begin_write() as now:
+        actions.attach_file(
+            founded.actor("worker1", now), destroyed, None, place.id, place.path, "报价单", now
+        )
+    with begin_write():
         actions.destroy(queries.file(destroyed.token))
     storage.write(destroyed.token, {"document": PDF})  # out of a back-up's folder that was used twice
     for one in (destroyed, newer):
@@ -84,8 +86,8 @@ def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded, cloc
         aged(one.token, 25)
     [job], place = jobs.JOBS, founded.place()
     listed = job.ahead(Due("", clock.now()))
-    with act() as now:
-        actions.keep(founded.actor("worker1", now), late, None, place.id, place.path, "报价单", now)
-    with act() as now:
+    with begin_write() as now:
+        actions.attach_file(founded.actor("worker1", now), late, None, place.id, place.path, "报价单", now)
+    with begin_write() as now:
         job.run(None, now, listed)
     assert set(storage.tokens()) == {late.token}

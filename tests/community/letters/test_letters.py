@@ -12,8 +12,8 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
@@ -24,9 +24,9 @@ TEXT = N_("请在%(until)s前答复%(code)s,金额%(money)s。")
 def write(founded, clock):
     def written(login="resident01", url="/account", **facts):
         person = founded.actor(login, clock.now())
-        with act() as now:
+        with begin_write() as now:
             facts = {"until": now, "code": "FT-LH-2026-001", "money": Money.yuan(5)} | facts
-            actions.send([person.id, None, person.id], say(TEXT, **facts), url, now)
+            actions.send_notification([person.id, None, person.id], build_message(TEXT, **facts), url, now)
 
     return written
 
@@ -34,7 +34,7 @@ def write(founded, clock):
 @pytest.fixture
 def subject(founded):
     place = founded.place()
-    with act():
+    with begin_write():
         row = journal.new_subject("project", "FT-LH-2026-007", place.id, place.path)
     return Subject("project", row.id)
 
@@ -141,14 +141,14 @@ def test_followers_hear_what_is_disclosed_until_they_stop(client, founded, clock
         "project",
         subject,
         "project.progress",
-        say(TEXT, until=clock.now(), code="X", money=Money(1)),
+        build_message(TEXT, until=clock.now(), code="X", money=Money(1)),
     )
-    with act() as now:
+    with begin_write() as now:
         calls.emit(*tell, now)
     assert unread(founded, clock) == 1
     assert "因为您关注了FT-LH-2026-007" in client.get("/letters").get_data(as_text=True)
     client.post("/unfollow/project/FT-LH-2026-007", data=place)
-    with act() as now:
+    with begin_write() as now:
         calls.emit(*tell, now)
         actions.let_follow([founded.actor("resident01", now).id], subject, now)
     assert queries.followers(subject.id) == set()
@@ -157,10 +157,10 @@ def test_followers_hear_what_is_disclosed_until_they_stop(client, founded, clock
 
 def test_a_notice_reaches_followers_once(founded, clock, subject):
     person = founded.actor("resident03", clock.now()).id
-    with act() as now:
+    with begin_write() as now:
         actions.let_follow([person, None], subject, now)
         notice = type("N", (), {"code": "FT-LH-2026-007-E1", "kind": "E1"})
-        calls.emit("disclosed", "project", subject, "notice.E1", say("x"), now)
+        calls.emit("disclosed", "project", subject, "notice.E1", build_message("x"), now)
         hooks.on_notice(notice, [subject], now)
     assert queries.unread(person) == 1
 
@@ -168,7 +168,7 @@ def test_a_notice_reaches_followers_once(founded, clock, subject):
 def test_the_author_is_not_told_twice(founded, clock, subject):
     author = founded.actor("resident03", clock.now()).id
     other = founded.actor("resident04", clock.now()).id
-    with act() as now:
+    with begin_write() as now:
         actions.let_follow([author, other], subject, now)
         proposal = type("P", (), {"ref": subject, "title": "路灯", "author_id": author, "state": "advanced"})
         calls.emit("proposal_moved", "proposal", proposal, "advance", now)
@@ -193,7 +193,7 @@ def test_without_a_sign_in_there_is_no_inbox(client, method, address):
 def test_a_letter_is_never_rewritten(write):
     write()
     for statement in ("UPDATE letter SET facts = '{}'", "DELETE FROM letter"):
-        with pytest.raises(Exception, match="refused"), act():
+        with pytest.raises(Exception, match="refused"), begin_write():
             db.session.execute(db.text(statement))
 
 
@@ -217,7 +217,7 @@ def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):
     assert "关注，有新的公开内容时通知我" in client.get(f"/proposals/{code}").get_data(as_text=True)
     assert client.post(f"/follow/proposal/{code}").headers["Location"] == f"/proposals/{code}"
     assert "取消关注" in client.get(f"/proposals/{code}").get_data(as_text=True)
-    with act() as now:
+    with begin_write() as now:
         from micro_projects.proposals.proposal import actions as proposal_actions
 
         proposal_actions.withdraw(founded.actor("resident01", now), proposal, now)

@@ -14,8 +14,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.ops import migrations
 from micro_projects.server.scheduler import tick
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
@@ -30,7 +30,7 @@ def everybody(inside):
 
 
 def write(people, now):
-    actions.send(people, say(TEXT, until=now + timedelta(days=1)), "/account", now)
+    actions.send_notification(people, build_message(TEXT, until=now + timedelta(days=1)), "/account", now)
 
 
 def letters():
@@ -42,7 +42,7 @@ def letters():
 
 
 def test_each_has_one_letter_like_that_of_who_had_it_at_once(inside, clock, everybody):
-    with act() as now:
+    with begin_write() as now:
         write(everybody[1:], now)
         write(everybody[:1], now)
     assert letters() == (everybody[:1], 1)
@@ -55,14 +55,14 @@ def test_each_has_one_letter_like_that_of_who_had_it_at_once(inside, clock, ever
 
 def test_a_second_one_of_the_same_instant_is_not_taken_for_done(inside, everybody):
     for times in (1, 2):
-        with act() as now:
+        with begin_write() as now:
             write(everybody, now)
         tick(inside)
         assert letters()[0] == sorted(everybody * times)
 
 
 def test_a_step_of_many_things_writes_few_letters_and_always_those_to_a_few(inside, everybody):
-    with act() as now, actions.together():
+    with begin_write() as now, actions.batch_notifications():
         for start in range(0, 300, 60):
             write(everybody[start : start + 60], now)
         write(everybody[60 : 60 + rules.IN_AN_ACT - 60], now)
@@ -72,7 +72,7 @@ def test_a_step_of_many_things_writes_few_letters_and_always_those_to_a_few(insi
 
 def test_an_act_that_is_taken_back_tells_nobody(inside, everybody):
     def fails():
-        with act() as now:
+        with begin_write() as now:
             write(everybody, now)
             raise KeyError
 
@@ -83,7 +83,7 @@ def test_an_act_that_is_taken_back_tells_nobody(inside, everybody):
 
 
 def test_going_back_a_release_nobody_misses_theirs(inside, everybody, database_url):
-    with act() as now:
+    with begin_write() as now:
         write(everybody[1:], now)
         write(everybody[:1], now)
     db.session.rollback()

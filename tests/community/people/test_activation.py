@@ -14,7 +14,7 @@ from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -27,9 +27,9 @@ def slip(app, founded):
     """Somebody new with an office, and the code on their slip."""
     with app.app_context():
         place = places.place("FT-LH")
-        with act() as at:
+        with begin_write() as at:
             person = people.add_person(CLOCK_ACTOR, "何新来", at, in_full=True)
-            people.hold(CLOCK_ACTOR, place.id, person.id, "moderator", at.date(), None, at)
+            people.add_role_holding(CLOCK_ACTOR, place.id, person.id, "moderator", at.date(), None, at)
             drawn = actions.draw([person.id])
             actions.put_in_force(CLOCK_ACTOR, place.id, drawn, at)
         return person.id, drawn[person.id]
@@ -84,7 +84,7 @@ def test_who_wishes_for_no_name_is_given_a_number(client, app, slip):
 
 def test_a_new_slip_ends_the_old_one_and_each_expires(client, app, slip, clock):
     person, code = slip
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         newer = actions.draw([person])
         actions.put_in_force(CLOCK_ACTOR, places.place("FT-LH").id, newer, at)
     assert "已经作废" in typed(client, code).text
@@ -112,9 +112,11 @@ def test_codes_are_kept_as_hashes_only(inside, slip):
 
 def test_the_administrator_prints_for_all_in_office_with_one_press(client, app, slip):
     _person, code = slip
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         other = people.add_person(CLOCK_ACTOR, "何再来", at, in_full=True)
-        people.hold(CLOCK_ACTOR, places.place("FT-LH").id, other.id, "worker", at.date(), None, at)
+        people.add_role_holding(
+            CLOCK_ACTOR, places.place("FT-LH").id, other.id, "worker", at.date(), None, at
+        )
     sign_in(client, "admin")
     page = client.get(AT).text
     assert "何新来" in page
@@ -154,7 +156,7 @@ def test_a_slip_lets_in_who_forgot_the_password_and_ends_older_sign_ins(client, 
     sign_in(other, "resident01")
     with app.app_context():
         person = queries.account("resident01").person_id
-        with act() as at:
+        with begin_write() as at:
             drawn = actions.draw([person])
             actions.put_in_force(CLOCK_ACTOR, places.place("FT-LH").id, drawn, at)
     typed(client, drawn[person])
@@ -170,7 +172,7 @@ def test_a_slip_for_somebody_in_office_is_disclosed_and_payments_wait(client, ap
 
     with app.app_context():
         person = queries.account("finance").person_id
-        with act() as at:
+        with begin_write() as at:
             drawn = actions.draw([person])
             actions.put_in_force(CLOCK_ACTOR, places.place("QH").id, drawn, at)
     typed(client, drawn[person])

@@ -16,7 +16,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.roll.actions import open_resident_account, remove_from_roll
 from micro_projects.community.people.sign_in import two_step_actions, two_step_rules
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [
@@ -54,7 +54,7 @@ def settings(settings, provider):
 @pytest.fixture
 def resident(app, founded):
     """Somebody on the roll without an account."""
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         person = actions.add_person(CLOCK_ACTOR, "何在册", at, national_id="NEW0000001")
         actions.enrol(founded.community, None, person.id, "9-901", at)
         return person.id
@@ -83,8 +83,8 @@ def test_in_by_identity_number_and_again_as_the_same(client, app, resident):
 
 def test_an_office_waits_for_its_second_step_all_the_same(client, app, resident):
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
-    with app.app_context(), act() as at:
-        actions.hold(
+    with app.app_context(), begin_write() as at:
+        actions.add_role_holding(
             CLOCK_ACTOR, queries.entry_of(resident).place_id, resident, "worker", at.date(), None, at
         )
     assert client.get(through(client, "zaice")).headers["Location"] == "/account/two-step"
@@ -94,10 +94,10 @@ def test_an_office_without_a_password_is_told_how_to_get_its_second_step(
     client, app, resident, founded, clock
 ):
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
-    with app.app_context(), act() as at:
-        actions.hold(CLOCK_ACTOR, founded.community, resident, "worker", at.date(), None, at)
+    with app.app_context(), begin_write() as at:
+        actions.add_role_holding(CLOCK_ACTOR, founded.community, resident, "worker", at.date(), None, at)
     assert "激活单" in client.get(through(client, "zaice"), follow_redirects=True).text
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         drawn = activating.draw([resident])
         activating.issue(founded.actor("admin", at), founded.place(), drawn, at)
     client.post("/activate", data={"code": drawn[resident]})
@@ -162,13 +162,13 @@ def test_an_account_that_its_owner_closed_is_opened_again_at_the_counter_only(cl
     assert client.post("/account/data/close").status_code == 303
     answer = client.get(through(client, "zaice"))
     assert (answer.status_code, "已经注销" in answer.text) == (403, True)
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         activating.choose(resident, "", actions.hash_password("一句又长又好记的话可以吗"), at)
     assert client.get(through(client, "zaice")).headers["Location"] == "/desk"
 
 
 def test_nobody_gets_a_first_account_as_somebody_who_died(client, app, resident, founded):
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         entry = queries.entry_of(resident)
         remove_from_roll(founded.actor("worker1", at), founded.place(), entry, "去世", at)
     assert client.get(through(client, "zaice")).status_code == 403
@@ -176,12 +176,12 @@ def test_nobody_gets_a_first_account_as_somebody_who_died(client, app, resident,
 
 def test_the_second_step_outlasts_a_password_that_ended_with_an_office(client, app, resident, founded):
     secret = two_step_rules.fresh_secret()
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         entry, worker = queries.entry_of(resident), founded.actor("worker1", at)
         open_resident_account(worker, founded.place(), entry, "zaice", actions.hash_password(PASSWORD), at)
         step = int(at.timestamp()) // two_step_rules.SECONDS
         two_step_actions.set_up(founded.actor("zaice", at), secret, two_step_rules.code(secret, step), at)
-        actions.hold(CLOCK_ACTOR, founded.community, resident, "supervisor", at.date(), None, at)
+        actions.add_role_holding(CLOCK_ACTOR, founded.community, resident, "supervisor", at.date(), None, at)
     assert client.get(through(client, "zaice")).headers["Location"] == "/sign-in/code"
     answer = client.post("/sign-in/code", data={"code": two_step_rules.code(secret, step + 1)})
     assert answer.headers["Location"] == "/desk"

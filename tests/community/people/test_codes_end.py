@@ -27,7 +27,7 @@ from micro_projects.community.people.sign_in import two_step_actions, two_step_r
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.terms import leaves, takes_office
 
@@ -35,7 +35,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def slip(founded, person, by="worker1"):
-    with act() as now:
+    with begin_write() as now:
         drawn = activating.draw([person])
         activating.issue(founded.actor(by, now), founded.place(), drawn, now)
     return drawn[person]
@@ -109,12 +109,12 @@ def test_an_unused_slip_ends_once_the_resident_is_in(visits, founded):
 
 
 def changes(visits, founded):
-    with act() as now:
+    with begin_write() as now:
         actions.change_password(founded.actor("resident05", now), queries.account("resident05"), "x", now)
 
 
 def has_it_reset(visits, founded):
-    with act() as now:
+    with begin_write() as now:
         by = founded.actor("worker1", now)
         actions.reset_password(by, founded.place(), queries.account("resident05"), "x", now)
 
@@ -133,7 +133,7 @@ def test_and_with_a_new_password_or_the_account(visits, founded, does):
 def test_and_when_the_counter_opens_the_account(visits, founded):
     person = counter.add(visits)
     code = slip(founded, person)
-    with act() as now:
+    with begin_write() as now:
         by, entry = founded.actor("worker1", now), queries.entry_of(person)
         open_resident_account(by, founded.place(), entry, "xiulan", "x", now)
     assert not serves(visits, code)
@@ -166,7 +166,7 @@ def test_so_does_one_that_was_asked_for_by_name_and_number(visits):
 def test_a_slip_outlasts_an_office_that_its_printer_administers(visits, founded, who, place, stays):
     counter.give(visits, "worker2", "admin")
     drawn = activating.draw([counter.add(visits)])
-    with act() as now:
+    with begin_write() as now:
         activating.put_in_force(
             founded.actor(who, now) if who else CLOCK_ACTOR, founded.community, drawn, now
         )
@@ -195,8 +195,8 @@ def test_whose_slip_ends_by_a_lot_is_told_and_so_is_the_nearest_administrator(vi
     person = counter.add(visits)
     slip(founded, person)
     counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
-    with act() as now:
-        actions.hold(CLOCK_ACTOR, founded.community, person, "supervisor", now.date(), None, now)
+    with begin_write() as now:
+        actions.add_role_holding(CLOCK_ACTOR, founded.community, person, "supervisor", now.date(), None, now)
     assert [NEEDS_CODE in inbox(counter.person_of(one)) for one in ("worker2", "admin")] == [True, False]
     url = db.session.scalar(select(Letter.url).filter_by(msgid=NEEDS_CODE))
     assert "王**" in visits.sees("worker2", url)
@@ -230,10 +230,10 @@ def test_its_owner_is_back_with_an_administrators_slip_and_without_the_workers_p
     at = f"/c/FT-LH/roll/{queries.entry_of(person).code}"
     visits.sends("worker1", f"{at}/account", login="xiulan", password=PASSWORD)
     secret = two_step_rules.fresh_secret()
-    with act() as now:
+    with begin_write() as now:
         typed = two_step_rules.code(secret, int(now.timestamp()) // two_step_rules.SECONDS)
         two_step_actions.set_up(founded.actor("xiulan", now), secret, typed, now)
-        actions.hold(CLOCK_ACTOR, founded.community, person, "supervisor", now.date(), None, now)
+        actions.add_role_holding(CLOCK_ACTOR, founded.community, person, "supervisor", now.date(), None, now)
     visits.sends("", "/sign-in", 422, login="xiulan", password=PASSWORD, next="")
     visits.sends("worker1", f"{at}/password", 403, password=PASSWORD)
     assert "王**" in visits.sees("admin", db.session.scalar(select(Letter.url).filter_by(msgid=NEEDS_WAY_IN)))
@@ -265,8 +265,10 @@ def test_a_new_administrator_is_not_the_one_asked_to_help_themselves(visits, fou
 
 def test_who_closed_their_account_is_not_asked_to_change_its_password(visits, founded):
     account = queries.account("resident05")
-    with act() as now:
+    with begin_write() as now:
         actions.reset_password(founded.actor("worker1", now), founded.place(), account, "x", now)
         close_account(founded.actor("resident05", now), now)
-        actions.hold(CLOCK_ACTOR, founded.community, account.person_id, "supervisor", now.date(), None, now)
+        actions.add_role_holding(
+            CLOCK_ACTOR, founded.community, account.person_id, "supervisor", now.date(), None, now
+        )
     assert not {CHANGE_PASSWORD, PASSWORD_ENDED} & {*inbox(account.person_id)}

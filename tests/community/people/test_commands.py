@@ -175,9 +175,9 @@ def test_no_password_is_printed_for_who_keeps_their_account(app, founded, tmp_pa
 def test_people_without_a_password_are_given_slips(app, founded, tmp_path, client):
     from micro_projects.community.people import actions
     from micro_projects.kernel.actor import CLOCK_ACTOR
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         known = actions.add_person(CLOCK_ACTOR, "何一", at, national_id="NEW0000001").id
     head = "姓名,证件号码,电话,账号,职务,辖区,任期开始,任期结束\n"
     lines = (

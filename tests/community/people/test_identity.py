@@ -7,10 +7,10 @@ from typing import NamedTuple
 import pytest
 
 from micro_projects.community.people import actions
-from micro_projects.community.people.identity import person_for, recognised
+from micro_projects.community.people.identity import match_people, person_for
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -23,7 +23,7 @@ class Said(NamedTuple):
 
 @pytest.fixture
 def known(inside):
-    with act() as at:
+    with begin_write() as at:
         numbered = actions.add_person(CLOCK_ACTOR, "何一", at, national_id="NEW0000001", phone="13800000051")
         phoned = actions.add_person(CLOCK_ACTOR, "何二", at, phone="13800000052")
         for name in ("何三", "何三"):
@@ -33,8 +33,8 @@ def known(inside):
 
 def test_recognised(known):
     numbered, phoned = known
-    assert recognised([]) == []
-    assert recognised(
+    assert match_people([]) == []
+    assert match_people(
         [
             Said("何壹", "new0000001"),
             Said("何一", phone="138 0000 0051"),
@@ -50,7 +50,7 @@ def test_recognised(known):
 
 def test_who_takes_an_office_is_not_made_again(known):
     numbered, _ = known
-    with act() as at:
+    with begin_write() as at:
         assert person_for(CLOCK_ACTOR, Said("何一", "NEW0000001"), at, in_full=True) == numbered
         new = person_for(CLOCK_ACTOR, Said("何五", "NEW0000005"), at, in_full=True)
         assert person_for(CLOCK_ACTOR, Said("何五", "NEW0000005"), at) == new
@@ -64,9 +64,9 @@ def test_who_was_registered_twice_is_named_and_joined(inside, founded, clock):
     from micro_projects.kernel.refusal import Refused
 
     assert list(checks.one_person_each()) == []
-    with act() as at:
+    with begin_write() as at:
         official = actions.add_person(CLOCK_ACTOR, "何一", at, in_full=True, phone="13800000051")
-        actions.hold(CLOCK_ACTOR, founded.community, official.id, "worker", at.date(), None, at)
+        actions.add_role_holding(CLOCK_ACTOR, founded.community, official.id, "worker", at.date(), None, at)
         listed = actions.add_person(CLOCK_ACTOR, "何一", at, national_id="NEW0000001", phone="13800000051")
         actions.enrol(founded.community, None, listed.id, "9-901", at)
         cousin = actions.add_person(CLOCK_ACTOR, "何二", at, national_id="NEW0000002", phone="13800000051")
@@ -74,9 +74,9 @@ def test_who_was_registered_twice_is_named_and_joined(inside, founded, clock):
     assert official.token in str(finding)
     assert listed.token in str(finding)
     assert cousin.token not in str(finding)
-    with pytest.raises(Refused, match="double_has_acted"), act() as at:
+    with pytest.raises(Refused, match="double_has_acted"), begin_write() as at:
         joining.join(CLOCK_ACTOR, listed, official, at)
-    with act() as at:
+    with begin_write() as at:
         joining.join(CLOCK_ACTOR, official, listed, at)
     assert list(checks.one_person_each()) == []
     assert queries.person_with("national_id", "NEW0000001") == official.id
@@ -92,7 +92,7 @@ def test_what_doctor_says_of_somebody_registered_three_times_runs_as_it_stands(i
     from micro_projects.cli.main import cli
     from micro_projects.community.people import checks, commands
 
-    with act() as at:
+    with begin_write() as at:
         for number in range(3):
             actions.add_person(CLOCK_ACTOR, "何一", at, phone="13800000051").token = f"{code[:-1]}{number}"
     (finding,) = checks.one_person_each()

@@ -15,7 +15,7 @@ from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.community.people.roll.chain import AT_ONCE
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LINE = f"{NAME},{NUMBER},{PHONE},3-101"
@@ -24,9 +24,9 @@ LINE = f"{NAME},{NUMBER},{PHONE},3-101"
 @pytest.fixture
 def official(visits, founded) -> int:
     """As a workbook without numbers leaves her."""
-    with act() as at:
+    with begin_write() as at:
         person = actions.add_person(CLOCK_ACTOR, NAME, at, in_full=True, phone=PHONE).id
-        actions.hold(CLOCK_ACTOR, founded.community, person, "finance", at.date(), None, at)
+        actions.add_role_holding(CLOCK_ACTOR, founded.community, person, "finance", at.date(), None, at)
     return person
 
 

@@ -25,7 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import desk_reading
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -108,7 +108,7 @@ def test_a_roll_that_changed_while_they_were_written_is_compared_anew(inside: Fl
 
     def meanwhile(done: int, of: int) -> None:
         if (done, of) == (500, MANY):
-            with act() as now:
+            with begin_write() as now:
                 remove_from_roll(founded.actor("worker1", now), place, leaves, "迁出", now)
 
     take_over(place, lines, meanwhile)

@@ -12,7 +12,7 @@ from makers.visits import Visits
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.demo.founding import Founded
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -57,7 +57,7 @@ def test_the_account_of_who_died_is_closed_with_the_roll(visits: Visits, reason:
 
 def test_nothing_reaches_or_opens_for_who_died_without_an_account(visits: Visits, founded: Founded) -> None:
     person = counter.add(visits)
-    with act() as now:
+    with begin_write() as now:
         drawn = activating.draw([person])
         activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
     takes_off(visits, person, "已去世")
@@ -100,12 +100,12 @@ def test_who_was_taken_for_dead_is_put_back_as_the_same_and_gets_in_by_a_slip(
     visits: Visits, founded: Founded
 ) -> None:
     person = counter.add(visits)
-    with act() as now:
+    with begin_write() as now:
         activating.choose(person, "xiulan", "a hash", now)
     takes_off(visits, person, "去世")
     assert counter.add(visits) == person
     visits.days(YEARS + 1)
-    with act() as now:
+    with begin_write() as now:
         drawn = activating.draw([person])
         activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
     chooses = visits.sends("", "/activate", code=drawn[person])

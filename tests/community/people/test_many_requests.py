@@ -8,13 +8,13 @@ from makers.visits import Visits
 from micro_projects.community.people.requests import actions, rules
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
 
 def test_who_asked_last_is_listed_too(visits: Visits) -> None:
-    with act() as now:
+    with begin_write() as now:
         place = places.place("FT-LH")
         for n in range(rules.MOST_WAITING):
             actions.ask(Actor(None, ""), place, "register", {"name": f"周{n}"}, now)

@@ -16,7 +16,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -47,7 +47,7 @@ def test_contacts_and_the_account_go_when_their_owner_says_so(
 ) -> None:
     with app.app_context():
         who = founded.actor("resident07", clock.now()).id
-        with act():
+        with begin_write():
             actions.keep_secret(who, "phone", "13800000007")
     sign_in(client, "resident07")
     assert "13800000007" in client.get("/account/data").text
@@ -74,7 +74,7 @@ def test_three_years_after_somebody_left_their_name_is_gone(
     people = {login: founded.actor(login, clock.now()).id for login in ("resident07", "resident08")}
     account = queries.account("resident07")
     assert account is not None
-    with act() as now:
+    with begin_write() as now:
         account.closed_at = now
         for person in people.values():
             entry = queries.entry_of(person)

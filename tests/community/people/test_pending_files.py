@@ -12,7 +12,7 @@ from micro_projects.community.people import pending_files, queries
 from micro_projects.community.people.roll import carrying, chain
 from micro_projects.extensions import db
 from micro_projects.kernel import shared_folder
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -31,7 +31,7 @@ def test_a_roll_that_was_agreed_to_keeps_its_file_until_it_ends(inside, founded,
     token = pending_files.keep(
         "姓名,证件号码,户号\n何在册,NEW0000001,9-901".encode().decode("latin-1"), "roll:FT-LH"
     )
-    with act() as at:
+    with begin_write() as at:
         code = chain.begin(
             founded.actor("worker1", at), founded.place(), at, file=token, worker="killed"
         ).code

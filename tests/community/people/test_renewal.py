@@ -19,7 +19,7 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 YANG = RollLine(3, "杨军", "999999196903077224", "13867962541", "2栋0102", None, "50_64", "female")
 FAN = RollLine(4, "范飞怡", "999999198601155003", "", "3栋0103", None, "35_49", "female")
@@ -161,9 +161,9 @@ def test_just_that_is_done_and_who_left_keeps_their_history(inside, founded):
 def test_nothing_is_done_when_the_roll_moved_since(inside, founded):
     place = founded.place()
     ready = sealing.ready(comparing.renewal(place, [YANG]), leave=True, arrivals=False)
-    with act() as now:
-        journal.write(CLOCK_ACTOR, "people.add_resident", None, now, place=place.id)
-    with pytest.raises(Refused) as refused, act() as now:
+    with begin_write() as now:
+        journal.write_audit_entry(CLOCK_ACTOR, "people.add_resident", None, now, place=place.id)
+    with pytest.raises(Refused) as refused, begin_write() as now:
         renewal_actions.renew(CLOCK_ACTOR, ready, now)
     assert refused.value.refusal.code == "roll_moved"
     db.session.rollback()

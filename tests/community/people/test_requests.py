@@ -20,7 +20,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -31,7 +31,7 @@ SAID = {"name": "何在册", "national_id": "NEW0000001", "phone": "13800000051"
 @pytest.fixture
 def resident(app, founded):
     """Somebody on the roll of 莲花社区 without an account."""
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         person = actions.add_person(CLOCK_ACTOR, **SAID, now=at)
         actions.enrol(places.place("FT-LH").id, None, person.id, "9-901", at)
         return person.id
@@ -92,7 +92,7 @@ def test_a_relative_cannot_reset_the_password(client, app, resident):
 
 def test_the_former_entry_points_set_no_password(client, app, resident):
     assert client.get("/register/password").location == "/register"
-    with app.app_context(), pytest.raises(Refused) as refused, act() as at:
+    with app.app_context(), pytest.raises(Refused) as refused, begin_write() as at:
         asking.get_in(asking.VISITOR, resident, Newcomer(**SAID), "zaice", "a hash", "", at)
     assert refused.value.refusal.code == "identity_proof_needed"
 
@@ -116,8 +116,10 @@ def test_a_forgotten_password_is_reset_after_staff_confirm_and_the_owner_is_noti
 
 
 def test_nobody_in_office_gets_in_by_what_others_know(client, app, resident):
-    with app.app_context(), act() as at:
-        actions.hold(CLOCK_ACTOR, places.place("FT-LH").id, resident, "finance", at.date(), None, at)
+    with app.app_context(), begin_write() as at:
+        actions.add_role_holding(
+            CLOCK_ACTOR, places.place("FT-LH").id, resident, "finance", at.date(), None, at
+        )
     assert register(client).headers["Location"] == "/register/address"
 
 
@@ -231,7 +233,7 @@ def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock
 
 def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded, clock):
     residents = []
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         for n in range(10):
             said = {"name": "何某", "national_id": f"NEW000010{n}", "phone": f"1380000010{n}"}
             person = actions.add_person(CLOCK_ACTOR, **said, now=at)

@@ -15,7 +15,7 @@ from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -62,7 +62,7 @@ def three(app, founded, clock):
     """Two of one name and a third, put on the roll at the counter: their codes."""
     with app.test_request_context():
         worker, place = founded.actor("worker1", clock.now()), founded.place()
-        with act() as now:
+        with begin_write() as now:
             who = (YANG, OTHER_YANG, SHAN)
             return [resident_actions.add_resident(worker, place, one, now).code for one in who]
 
@@ -133,10 +133,10 @@ def test_a_corrected_number_needs_a_reason_and_keeps_the_person(app, founded, th
         entry = db.session.scalars(select(RollEntry).where(RollEntry.code == three[0])).one()
         person = entry.person_id
         right = Details(national_id="999999196903077216", name="杨君")
-        with pytest.raises(Refused) as refused, act() as now:
+        with pytest.raises(Refused) as refused, begin_write() as now:
             resident_actions.mend_resident(worker, place, entry, right, now)
         assert refused.value.refusal.code == "say_why"
-        with act() as now:
+        with begin_write() as now:
             resident_actions.mend_resident(worker, place, entry, right, now, why="miscopied")
         assert queries.person_with("national_id", right.national_id) == person
         assert queries.person_with("national_id", YANG.national_id) is None

@@ -11,7 +11,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import unmask_actions
 from micro_projects.supervision.audits.rules import NOT_INDEPENDENT
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 AUDIT = {
@@ -47,7 +47,7 @@ def test_nor_lifts_a_mask_in_the_audit_of_another(visits, founded):
     counter.give(visits, "finance", "auditor", "QH")
     visits.sends("auditor", "/audits/new", **AUDIT)
     person = counter.person_of("resident05")
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         unmask_actions.unmask_person(
             resting(visits, founded, "finance"), founded.place(), person, "核对", now
         )

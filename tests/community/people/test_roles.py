@@ -14,7 +14,7 @@ from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.text import public_name
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
@@ -151,9 +151,9 @@ def test_somebody_on_the_roll_gets_an_office_and_stays_one_person(client, app, f
     from micro_projects.community.people import actions, queries
     from micro_projects.extensions import db
     from micro_projects.kernel.actor import CLOCK_ACTOR
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
-    with app.app_context(), act() as at:
+    with app.app_context(), begin_write() as at:
         person = actions.add_person(CLOCK_ACTOR, "何在册", at, national_id="NEW0000001").id
         actions.enrol(founded.community, None, person, "9-901", at)
     sign_in(client, "admin")
@@ -187,7 +187,7 @@ def test_among_thousands_of_grids_every_place_is_reached(client, inside, founded
         | {"phone": "", "path": f"{above.path}G{n}/"}
         for n in range(2_100)
     ]
-    with act():
+    with begin_write():
         db.session.execute(insert(Place), grids)
     assert {"FT-XM", "G2099"} <= {place.code for place in places.below([""])}
     sign_in(client, "admin")

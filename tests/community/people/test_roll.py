@@ -221,15 +221,15 @@ def test_a_resident_without_an_account_gets_one_at_the_counter(client, app, foun
 def test_a_worker_resets_no_officials_password(client, app, founded, clock):
     from micro_projects.community.people import actions, queries
     from micro_projects.kernel.refusal import Refused
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
     with app.test_request_context():
         worker, admin = founded.actor("worker1", clock.now()), founded.actor("admin", clock.now())
         for login in ("officer", "council01", "neighbour01"):
-            with pytest.raises(Refused) as refused, act() as now:
+            with pytest.raises(Refused) as refused, begin_write() as now:
                 actions.reset_password(worker, founded.place(), queries.account(login), "x", now)
             assert refused.value.refusal.code == "not_their_account"
-        with act() as now:
+        with begin_write() as now:
             actions.reset_password(admin, founded.place(), queries.account("officer"), "x", now)
 
 

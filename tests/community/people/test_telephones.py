@@ -14,7 +14,7 @@ from micro_projects.community.people.models import PersonSecret
 from micro_projects.community.people.roll import clues
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -88,7 +88,7 @@ def test_clues_go_when_somebody_is_taken_off_the_roll(visits, person):
 
 def test_clues_that_were_left_behind_go_with_the_name(visits):
     person = counter.add(visits)
-    with act() as now:
+    with begin_write() as now:
         entry = queries.entry_of(person)
         entry.removed_at, entry.removed_reason, key = now, "搬走", entry.id
     visits.days(3 * 365 + 1)

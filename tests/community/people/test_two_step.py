@@ -14,7 +14,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.rules import ATTEMPTS
 from micro_projects.community.people.sign_in import two_step_rules as rules
 from micro_projects.kernel.clock import KeptClock, SystemClock, clock_from
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import photo
 from support.founded import PASSWORD
 
@@ -128,13 +128,13 @@ def test_an_account_opened_again_has_no_old_second_step(visits, founded, clock, 
     set_up(visits.browser("resident05"), clock)
     person = counter.person_of("resident05")
     if closed_earlier:
-        with act():
+        with begin_write():
             queries.account("resident05").password_hash = ""
     else:
         visits.sends("resident05", "/account/data/close")
         counter.fresh()
         assert not queries.has_two_step(person)
-    with act() as now:
+    with begin_write() as now:
         drawn = activating.draw([person])
         activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
     visits.sends("", "/activate", code=drawn[person])

@@ -10,17 +10,17 @@ from micro_projects.deliberation.conduct import checks, review_actions
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
 
 def test_words_hidden_by_nobody_are_found(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         comment = comment_actions.comment(story.as_("resident05"), proposal, "", "一句话", now)
     words = db.session.get_one(Contribution, ("comment", comment.id))
-    with act() as now:
+    with begin_write() as now:
         review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
     assert [finding for check in checks.CHECKS for finding in check()] == []
     for guard in ("words_review_decided", "words_review_steps"):

@@ -17,7 +17,7 @@ from micro_projects.deliberation.viewpoints.arguments import actions as argument
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WORDS = "三号楼的老刘是个骗子。"
@@ -25,7 +25,7 @@ WORDS = "三号楼的老刘是个骗子。"
 
 def commented(story: Story, words: str = WORDS) -> tuple[Proposal, str]:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         comment_actions.comment(story.as_("resident02"), proposal, "against", words, now)
     return proposal, token_of("comment")
 
@@ -44,7 +44,7 @@ def hides(visits: Objecting, review: str, ground: str = "insult") -> None:
 
 
 def on_d2(story: Story, proposal: Proposal) -> str:
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
     return f"/notices/{newest(proposal, 'D2').code}"
@@ -55,7 +55,7 @@ def test_a_hidden_comment_leaves_the_card(story: Story) -> None:
     at = f"/proposals/{proposal.code}"
     visits.presses("resident02", f"{at}/comments/{token}/argument", "/argument")
     hides(visits, reported(visits, token))
-    with pytest.raises(Refused, match="hidden"), act() as now:
+    with pytest.raises(Refused, match="hidden"), begin_write() as now:
         argument_actions.mark(story.as_("resident04"), proposal, 1, True, now)
     pages = (at, f"{at}/discussion", f"{at}/arguments", on_d2(story, proposal))
     assert [page for page in pages if WORDS in visits.sees("", page)] == []

@@ -22,7 +22,7 @@ from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -38,7 +38,7 @@ def sign_in(client: Client, login: str) -> None:
 
 
 def said(story: Story, proposal: Proposal, words: str = BAD, who: str = "resident05") -> str:
-    with act() as now:
+    with begin_write() as now:
         comment = comment_actions.comment(story.as_(who), proposal, "against", words, now)
     return db.session.get_one(Contribution, ("comment", comment.id)).token
 
@@ -105,7 +105,7 @@ def test_from_a_report_to_shown_again(story: Story, client: Client) -> None:
 def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: Story, client: Client) -> None:
     token = said(story, story.deliberating(), "脸皮厚")
     words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-    with pytest.MonkeyPatch.context() as chance, act() as now:
+    with pytest.MonkeyPatch.context() as chance, begin_write() as now:
         chance.setattr(secrets, "token_hex", lambda size: "c15289870851f060")
         review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
     sign_in(client, "moderator")
@@ -117,7 +117,7 @@ def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: St
 def test_who_is_spoken_of_or_decides_nothing_reads_no_report(story: Story, client: Client) -> None:
     token = said(story, story.deliberating(), "召集人收了好处")
     words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-    with act() as now:
+    with begin_write() as now:
         review_actions.report(story.as_("resident08"), words, "insult", "我住在他楼上，听见的", now)
     review = f"/words/reviews/{db.session.scalars(sa.select(WordsReview.token)).one()}"
     for login, reads in (("moderator", False), ("officer", False), ("affairs", True)):
@@ -129,10 +129,10 @@ def test_hidden_words_are_nowhere_for_strangers(story: Story, client: Client) ->
     proposal = story.deliberating()
     token = said(story, proposal)
     words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-    with act() as now:
+    with begin_write() as now:
         report = review_actions.report(story.as_("resident08"), words, "personal", "有电话", now)
     review = db.session.get_one(WordsReview, report.review_id)
-    with act() as now:
+    with begin_write() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)
     facts = json.dumps(council_actions.disclosed_facts([proposal.id]), default=str, ensure_ascii=False)
     assert "82000000" not in facts
@@ -175,11 +175,11 @@ def test_the_public_count(story: Story, client: Client) -> None:
     for n, who in enumerate(("resident05", "resident06", "resident07")):
         token = said(story, proposal, f"坏话{n}", who)
         words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-        with act() as now:
+        with begin_write() as now:
             report = review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
         review = db.session.get_one(WordsReview, report.review_id)
         if n < 2:
-            with act() as now:
+            with begin_write() as now:
                 review_actions.decide(story.as_("moderator"), review, n == 0, "insult", "说明", now)
     told = client.get("/c/FT-LH/words.json").json
     month = story.now.astimezone().strftime("%Y-%m")
@@ -228,7 +228,7 @@ def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
 def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Story, client: Client) -> None:
     token = said(story, story.deliberating(), "召集人收了好处")
     words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-    with act() as now:
+    with begin_write() as now:
         review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("affairs"), review, True, "insult", "没有根据。", now)
@@ -242,7 +242,7 @@ def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Stor
 def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client: Client) -> None:
     token = said(story, story.deliberating())
     words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-    with act() as now:
+    with begin_write() as now:
         review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("moderator"), review, False, "", "没有骂人。", now)
@@ -255,7 +255,7 @@ def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client
 def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, client: Client) -> None:
     token = said(story, story.deliberating())
     words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
-    with act() as now:
+    with begin_write() as now:
         review_actions.report(story.as_("resident08"), words, "personal", "有电话", now)
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
@@ -282,7 +282,7 @@ def test_who_decided_reads_the_reports_only_while_in_office(story: Story, client
     client.post(f"/words/{token}/report", data={"ground": "personal", "text": "我是他的对门"})
     review = db.session.scalars(sa.select(WordsReview)).one()
     at = f"/words/reviews/{review.token}"
-    with act() as now:
+    with begin_write() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话", now)
     sign_in(client, "moderator")
     assert "我是他的对门" in client.get(at).text

@@ -30,31 +30,31 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 BAD = "他家电话82000000，大家去骂他。"
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
 
 def said(story: Story, proposal: Proposal, words: str = BAD, who: str = "resident05") -> Contribution:
-    with act() as now:
+    with begin_write() as now:
         comment = comment_actions.comment(story.as_(who), proposal, "against", words, now)
     return db.session.get_one(Contribution, ("comment", comment.id))
 
 
 def reported(story: Story, words: Contribution, who: str = "resident08") -> WordsReview:
-    with act() as now:
+    with begin_write() as now:
         return reviews.by_id(actions.report(story.as_(who), words, "personal", "有电话", now).review_id)
 
 
 def hidden(story: Story, review: WordsReview, who: str = "moderator") -> WordsReview:
-    with act() as now:
+    with begin_write() as now:
         actions.decide(story.as_(who), review, True, "personal", "写了别人的电话。", now)
     return review
 
@@ -103,7 +103,7 @@ def test_who_may_report(story: Story) -> None:
     review = reported(story, words)
     refused("already_reported", lambda now: actions.report(other, words, "insult", "再报", now))
     assert reported(story, words, "resident09").id == review.id  # joins
-    with act() as now:
+    with begin_write() as now:
         actions.decide(story.as_("moderator"), review, False, "", "没有个人信息。", now)
     refused(
         "already_decided", lambda now: actions.report(story.as_("resident10"), words, "insult", "骂", now)
@@ -114,7 +114,7 @@ def test_who_may_report(story: Story) -> None:
     story.clock.forward(timedelta(minutes=11))
     comment = db.session.get_one(Comment, words.said_id)
     proposal = db.session.get_one(Proposal, comment.proposal_id)
-    with act() as now:
+    with begin_write() as now:
         comment_actions.revise(author, proposal, comment, "改过的话", now, correcting=True)
     assert reported(story, words).id != review.id  # what was changed may be reported anew
 
@@ -151,7 +151,7 @@ def test_the_offices_step_aside_in_turn(story: Story) -> None:
     proposal = story.deliberating()
     resident, affairs = story.as_("resident05"), story.as_("affairs")
     held = next(h for h in story.as_("moderator").holdings if h.role == "moderator")
-    with act() as now:
+    with begin_write() as now:
         db.session.add(
             RoleHolding(
                 person_id=resident.id,
@@ -194,12 +194,12 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     assert told(author.id, notifications.HIDDEN) == 1
     assert told(story.as_("resident08").id, notifications.HID) == 1
     refused("already_hidden", lambda now: actions.report(story.as_("resident10"), words, "insult", "骂", now))
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(author, review, "电话是我自己的。", now)
     assert review.office == "affairs"
     refused("wrong_state", lambda now: actions.appeal(author, review, "再申诉", now))
     refused("not_allowed", lambda now: actions.decide_appeal(moderator, review, False, "维持", now))
-    with act() as now:
+    with begin_write() as now:
         actions.decide_appeal(story.as_("affairs"), review, True, "是本人的电话。", now)
     assert queries.hidden("comment", [words.said_id]) == {}
     assert told(author.id, notifications.RESTORED) == 1
@@ -209,14 +209,14 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
 def test_an_appeal_from_the_affairs_committee_goes_to_the_sub_district(story: Story) -> None:
     review = reported(story, said(story, story.deliberating(), "召集人收了好处"))
     hidden(story, review, "affairs")
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.as_("resident05"), review, "有证据。", now)
     assert review.office == "officer"
     refused(
         "not_yours_to_decide",
         lambda now: actions.decide_appeal(story.as_("affairs"), review, False, "x", now),
     )
-    with act() as now:
+    with begin_write() as now:
         actions.decide_appeal(story.as_("officer"), review, False, "没有证据。", now)
     assert review.state == "confirmed"
 
@@ -226,7 +226,7 @@ def test_an_appeal_has_its_receipt(story: Story) -> None:
         hidden(story, reported(story, said(story, story.deliberating()))),
         story.as_("resident05"),
     )
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(author, review, "说的是事实。", now)
     theirs = sa.select(Letter.msgid).filter_by(person_id=author.id)
     assert sum("您的申诉已登记" in one for one in db.session.scalars(theirs)) == 1
@@ -302,7 +302,7 @@ def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) ->
 
 def test_a_hidden_question_is_not_answered_nor_called_late(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         question = question_actions.ask(story.as_("resident05"), proposal, "officer", BAD, now)
     hidden(story, reported(story, db.session.get_one(Contribution, ("question", question.id))))
     refused(
@@ -324,12 +324,12 @@ def test_who_may_read_what_is_hidden(story: Story) -> None:
             "not_yours_to_decide",
             lambda now, by=by: actions.read_hidden(by, review, "想看", now),  # type: ignore[misc]
         )
-    with act() as now:
+    with begin_write() as now:
         assert actions.read_hidden(story.as_("moderator"), review, "写答复要看", now) == BAD
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.as_("resident05"), review, "不服", now)
     refused("no_reason", lambda now: actions.read_hidden(story.as_("affairs"), review, " ", now))
-    with act() as now:
+    with begin_write() as now:
         assert actions.read_hidden(story.as_("affairs"), review, "决定申诉", now) == BAD
     noted = sa.select(sa.func.count()).where(JournalEntry.act == "conduct.read_hidden")
     assert db.session.scalar(noted) == 2
@@ -404,7 +404,7 @@ def test_months_are_those_of_the_place() -> None:
 def test_a_report_is_not_on_the_desk_of_who_reported_it(story: Story) -> None:
     words = said(story, story.deliberating())
     second = story.as_("resident09").id
-    with act() as now:
+    with begin_write() as now:
         place = story.founded.community
         db.session.add(RoleHolding(person_id=second, role="moderator", place_id=place, from_on=now.date()))
     assert reported(story, words, "moderator").office == "moderator"
@@ -417,7 +417,7 @@ def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Stor
     proposal = story.deliberating()
     words = said(story, proposal)
     review = reported(story, words)
-    with act() as now:
+    with begin_write() as now:
         comment = db.session.get_one(Comment, words.said_id)
         comment_actions.revise(
             story.as_("resident05"), proposal, comment, f"{BAD}召集人也不管。", now, correcting=False

@@ -11,7 +11,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.discussion.comments import actions as comments
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -21,7 +21,7 @@ def test_workers_are_asked_to_tell_the_author_whom_no_letter_reaches(story) -> N
     hidden(story, reported(story, said(story, proposal)))
     assert "发言被隐藏" not in visits.sees("worker1", "/letters")
     entry = people.entry_of(counter.add(visits, phone=""))
-    with act() as now:
+    with begin_write() as now:
         comment = comments.comment(story.as_("worker1"), proposal, "against", BAD, now, entry=entry)
     review = hidden(story, reported(story, db.session.get_one(Contribution, ("comment", comment.id))))
     assert "先在窗口开通账号" in visits.sees("worker1", "/letters")

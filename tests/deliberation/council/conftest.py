@@ -10,7 +10,7 @@ from makers.council import Council, Waiting
 from micro_projects.community.journal import actions as journal
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 
 if TYPE_CHECKING:
@@ -36,5 +36,5 @@ def waiting(council: Council, monkeypatch: pytest.MonkeyPatch) -> Waiting:
 @kept
 def _subject(founded: Founded) -> int:
     place = founded.place()
-    with act():
+    with begin_write():
         return journal.new_subject("proposal", "X-1", place.id, place.path).id

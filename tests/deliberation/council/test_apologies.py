@@ -21,7 +21,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -58,7 +58,7 @@ def test_the_chair_sees_before_the_day_whether_there_will_be_a_quorum(
 
 def test_who_sent_apologies_is_not_among_all_others(council: Council, waiting: Waiting) -> None:
     council.convene("楼道")
-    with act() as now:
+    with begin_write() as now:
         apology_actions.excuse(council.moderator, council.session, [council.member(3).id], now)
     council.begin()
     at, chair = f"/sessions/{council.code}", browser(council, "moderator")
@@ -80,7 +80,7 @@ def test_who_sent_apologies_is_not_among_all_others(council: Council, waiting: W
 def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) -> None:
     council.convene("楼道")
     papers = [(i.number, i.text_zh, i.paper_hash) for i in council.hall.items]
-    with act() as now:
+    with begin_write() as now:
         apology_actions.excuse(council.member(1), council.session, [council.member(1).id], now)
     later = (council.session.starts_at + timedelta(days=3)).astimezone(ZONE)
     at, chair = f"/sessions/{council.code}", browser(council, "moderator")
@@ -101,7 +101,7 @@ def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) 
     sign_due(council.app)
     assert f"DTSTART:{later.astimezone(UTC):%Y%m%dT%H%M}" in chair.get(f"{at}.ics").text
     council.begin()
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         moving.move(council.moderator, session, later + timedelta(days=9), "二楼", "", "晚了", now)
     assert caught.value.refusal is refusals.NOT_MOVED_ANY_MORE
 

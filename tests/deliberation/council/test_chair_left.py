@@ -8,7 +8,7 @@ from makers.council import Council, Waiting
 from makers.visits import Visits
 from micro_projects.deliberation.council.minutes import actions
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.terms import leaves, takes_office
 
@@ -29,7 +29,7 @@ def drawn(council: Council, waiting: Waiting) -> Council:
 def members_sign(council: Council) -> None:
     for line in queries.sign_lines(council.session.id):
         if line.part == "member":
-            with act() as now:
+            with begin_write() as now:
                 actions.sign(council._actor(line.person_id), council.session, now)
 
 
@@ -61,7 +61,7 @@ def test_they_stand_at_the_first_deadline_when_the_chair_left_after_that(drawn: 
 
 def test_a_correction_that_waits_is_not_cut_short(drawn: Council) -> None:
     members_sign(drawn)
-    with act() as now:
+    with begin_write() as now:
         actions.suggest(drawn.member(1), drawn.session, 1, "会议在三楼召开。", now)
     leaves(drawn.founded, "moderator", "moderator")
     drawn.pass_days(8)

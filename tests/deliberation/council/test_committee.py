@@ -29,7 +29,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -46,7 +46,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -104,7 +104,7 @@ def test_only_a_carried_motion_sets_it(council: Council, waiting: Waiting) -> No
 
 def doctor_finds_what_was_not_told() -> None:
     """With the guards gone, a report taken away and a committee without its motion are found."""
-    with act():
+    with begin_write():
         for guard in ("committee_report_no_delete", "agenda_item_frozen"):
             db.session.execute(text(f"DROP TRIGGER {guard}"))
         db.session.execute(text("DELETE FROM committee_report"))
@@ -168,7 +168,7 @@ def test_it_decides_within_its_limits_and_reports(
     carry(council)
     assert committee_queries.unreported(place.id) == []
     assert [finding for check in checks.CHECKS for finding in check()] == []
-    with act() as now:
+    with begin_write() as now:
         assert convening_actions.due_motions(place.id, now) == []
     doctor_finds_what_was_not_told()
 
@@ -193,7 +193,7 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
         "常务委员会不表决，交议事会全体会议"
         in council.app.test_client().get(f"/sessions/{council.code}/minutes").text
     )
-    with act() as now:
+    with begin_write() as now:
         due = convening_actions.due_motions(place.id, now)
     assert [d.purpose for d in due] == ["project.vary"]
     council.convene()
@@ -203,18 +203,18 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
 @pytest.mark.each_database
 def test_the_database_keeps_the_limits_by_itself(council: Council, waiting: Waiting) -> None:
     drafted = draft(council)
-    with pytest.raises(Exception, match="committee_by_motion"), act():
+    with pytest.raises(Exception, match="committee_by_motion"), begin_write():
         db.session.execute(text("UPDATE committee SET state = 'in_force'"))
     for sql, name in (
         ("UPDATE committee SET amount_limit = 1", "committee_fixed"),
         ("DELETE FROM committee_member", "committee_member_no_delete"),
         (f"INSERT INTO committee_purpose VALUES ({drafted.id}, 'proposal.advance')", "purpose"),
     ):
-        with pytest.raises(Exception, match=name), act():
+        with pytest.raises(Exception, match=name), begin_write():
             db.session.execute(text(sql))
-    with act() as now:
+    with begin_write() as now:
         committee_actions.withdraw(council.moderator, council.founded.place(), now)
-    with pytest.raises(Exception, match="committee_member_in_draft"), act():
+    with pytest.raises(Exception, match="committee_member_in_draft"), begin_write():
         db.session.execute(
             text(f"INSERT INTO committee_member VALUES ({drafted.id}, {council.member(9).id})")
         )

@@ -30,7 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -47,7 +47,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -143,7 +143,7 @@ def test_residents_require_a_session(council: Council, waiting: Waiting) -> None
     done(requirement_actions.sign, council.as_("worker1"), one, entry_code=entry)
     with refused("already_signed"):
         done(requirement_actions.sign, council.as_("resident02"), one)
-    with pytest.raises(Exception, match="requirement_reached"), act():
+    with pytest.raises(Exception, match="requirement_reached"), begin_write():
         db.session.execute(text("UPDATE requirement SET state = 'reached' WHERE by = 'residents'"))
     one = queries.requirements(place.id)[1][0]
     done(requirement_actions.sign, council.as_("resident03"), one)

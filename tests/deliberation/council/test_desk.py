@@ -8,7 +8,7 @@ import pytest
 from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.kernel.actor import Holding
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.founded import PASSWORD
 
@@ -61,10 +61,10 @@ def test_a_correction_after_a_signature_asks_for_it_again(council, waiting, cloc
 
     for correction in (1, 2):
         assert asked()
-        with act() as now:
+        with begin_write() as now:
             minutes_actions.sign(council.moderator, council.session, now)
         assert not asked()
         clock.forward(timedelta(minutes=1))
-        with act() as now:
+        with begin_write() as now:
             minutes_actions.suggest(council.member(1), council.session, correction, "另有记录。", now)
             minutes_actions.decide_suggestion(council.moderator, council.session, correction, True, "", now)

@@ -15,7 +15,7 @@ from micro_projects.deliberation.council.recusals import actions as recusal_acti
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -42,7 +42,7 @@ def voting(council: Council, waiting: Waiting) -> Council:
 
 def done(action: Callable[..., object], *args: object) -> None:
     """One act, now."""
-    with act() as now:
+    with begin_write() as now:
         action(*args, now)
 
 
@@ -61,7 +61,7 @@ def aside(council: Council, n: int, by: Actor | None = None) -> None:
 
 def declare(council: Council) -> str:
     """Declared at once, nobody waited for."""
-    with act() as now:
+    with begin_write() as now:
         return vote_actions.declare(council.moderator, council.session, council.motion(), now)
 
 
@@ -155,7 +155,7 @@ def test_the_vote_on_an_amendment_is_not_stopped_by_noting_a_withdrawal(council:
     council.second(2)
     council.call(2)
     council.vote(2, yes=range(2, 12))
-    with refused("vote_running"), act() as now:
+    with refused("vote_running"), begin_write() as now:
         mover = council.member(1).id
         motion_actions.withdraw(council.moderator, council.session, council.motion(1), now, mover_id=mover)
     assert council.declare(2) == "carried"

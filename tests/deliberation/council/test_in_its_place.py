@@ -30,7 +30,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.page_queries import past
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import takes_office
@@ -41,7 +41,7 @@ URGENT = "/proposals/FT-LH-2026-001"
 
 
 def decides(council: Council, who: str, grant: bool) -> None:
-    with act() as now:
+    with begin_write() as now:
         vote_effects.decide_in_office(
             council.as_(who), council.session, council.motion(), grant, "已核实。", now
         )
@@ -98,7 +98,7 @@ def asked(council: Council) -> list[str]:
 
 def alone(council: Council) -> None:
     """The sub-district has no officer but `officer`."""
-    with act() as now:
+    with begin_write() as now:
         for other in people.holders(council.session.path, now, ("officer",)):
             if other.person_id != council.as_("officer").id:
                 db.session.get_one(RoleHolding, other[0]).until_on = date(2026, 1, 2)
@@ -121,7 +121,7 @@ def contested(council: Council, what: str) -> Objecting:
     """An appeal against what `officer` screened out, or a review of their refusal, lies with the sub-district."""
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.screened(False) if what == "appeal" else story.selected()
-    with act() as now:
+    with begin_write() as now:
         if what == "appeal":
             screening_actions.appeal(story.as_("resident01"), proposal, "不在负面清单里。", now)
         else:
@@ -193,7 +193,7 @@ def test_an_officer_with_an_interest_is_not_asked(council: Council) -> None:
 def test_a_desk_asks_no_more_for_a_second_review_of_ones_own_decision(council: Council) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     for proposal in (story.screened(False), story.screened(False, OTHER, "resident02")):
-        with act() as now:
+        with begin_write() as now:
             screening_actions.appeal(people.actor(proposal.author_id, now), proposal, "不在清单里。", now)
 
     def statements(who: str) -> int:
@@ -219,7 +219,7 @@ def test_a_desk_asks_no_more_for_a_second_review_of_ones_own_decision(council: C
 def test_nothing_that_an_officer_types_reads_as_a_decision_in_its_place(council: Council, typed: str) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.selected()
-    with act() as now:
+    with begin_write() as now:
         ruling = decision_actions.Ruling(False, typed, date(2026, 6, 1), "不符合消防标准。", "safety")
         decision_actions.decide(story.as_("officer"), proposal, ruling, now)
     assert past(proposal.id)[-1].act == "proposal.refuse"
@@ -267,7 +267,7 @@ def test_nor_is_a_termination(council: Council, building: ProjectPages, grant: b
 
 @pytest.mark.parametrize("grant", [True, False])
 def test_nor_a_cycle(council: Council, grant: bool) -> None:
-    with act() as now:
+    with begin_write() as now:
         cycle_actions.plan(council.moderator, council.founded.place(), 2026, Pack(), dates(now), now)
     with council.app.test_request_context():
         in_its_place(council, grant)
@@ -283,7 +283,7 @@ def test_nor_the_adoption_of_a_result(council: Council) -> None:
     story.to(story.freeze().opens_at)
     story.cast_many([[story.codes[0]]] * 16)
     round_ = story.close()
-    with act() as now:
+    with begin_write() as now:
         stay = {council.member(n).id for n in range(1, 5)}
         for one in people.holders(round_.path, now, ("council_member",)):
             if one.person_id not in stay:

@@ -24,7 +24,7 @@ from micro_projects.deliberation.council.sessions.models import Attendance
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.live import seen_is_kept
 from support.statements import counted
 
@@ -49,7 +49,7 @@ def seen(council: Council) -> dict[str, Any]:
 
 def test_a_session_called_before_there_was_such_a_row_gets_one(council: Council, waiting: Waiting) -> None:
     council.convene("楼道")
-    with act():
+    with begin_write():
         db.session.execute(delete(SessionLive))
     db.session.expire_all()
     client = council.app.test_client()
@@ -57,11 +57,11 @@ def test_a_session_called_before_there_was_such_a_row_gets_one(council: Council,
     assert [f.what for f in live_checks.seen()] == [
         "session FT-LH-2026-S01: nothing is kept for those who watch"
     ]
-    with act() as now:
+    with begin_write() as now:
         live.write_missing(now)
     assert client.get(f"{AT}/projector").status_code == 200
     seen(council)
-    with act() as now:
+    with begin_write() as now:
         live.write_missing(now)
     assert seen(council)["state"] == "convened"
 
@@ -77,7 +77,7 @@ def test_what_is_seen_is_what_is_kept_after_each_act(council: Council, waiting: 
     for step in steps:
         step()
         seen(council)
-    with act() as now:
+    with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     council.open_item(1)
     one = seen(council)["items"][0]
@@ -217,20 +217,20 @@ def test_a_bell_is_rung_after_the_commit_only(council: Council, waiting: Waiting
         committing.append(mark())
 
     event.listen(db.engine, "commit", about_to_commit)
-    with act() as now:
+    with begin_write() as now:
         actions.begin(council.moderator, council.session, now)
     event.remove(db.engine, "commit", about_to_commit)
     rung = mark()
     assert committing[-1] == before != rung
 
     def twice() -> None:
-        with act() as now:
+        with begin_write() as now:
             for _ in range(2):
                 actions.check_in(council.moderator, council.session, council.member(1).id, "phone", now)
 
     with pytest.raises(Refused, match="already_here"):
         twice()
-    with act():
+    with begin_write():
         pass  # nor with the next commit
     assert mark() == rung
 
@@ -250,7 +250,7 @@ def test_who_watches_is_remembered_for_few_sessions(
 @pytest.mark.each_database
 def test_a_version_only_grows(council: Council, waiting: Waiting) -> None:
     council.convene()
-    with pytest.raises(Exception, match="session_live_grows"), act():
+    with pytest.raises(Exception, match="session_live_grows"), begin_write():
         db.session.execute(text("UPDATE session_live SET version = version"))
 
 
@@ -307,7 +307,7 @@ def test_the_clock_adjourns_nothing_that_has_its_quorum(council: Council, waitin
     council.go(14)
     for when, then in (("too early", lambda: None), ("back", lambda: council.come(14))):
         then()
-        with pytest.raises(Refused) as refused, act() as now:
+        with pytest.raises(Refused) as refused, begin_write() as now:
             actions.adjourn_unrecalled(
                 CLOCK_ACTOR, council.session, now + timedelta(minutes=20 if when == "back" else 1)
             )
@@ -331,9 +331,9 @@ def test_two_moderators_press_the_same_button(council: Council, waiting: Waiting
     council.open(16)
 
     def twice(one_act: Callable[..., object], *args: object) -> None:
-        with act() as now:
+        with begin_write() as now:
             one_act(council.moderator, council.session, *args, now)
-        with pytest.raises(Refused), act() as now:
+        with pytest.raises(Refused), begin_write() as now:
             one_act(council.moderator, council.session, *args, now)
         seen_is_kept(council.session)
 
@@ -360,12 +360,12 @@ def test_the_doctor_finds_what_is_shown_and_not_kept(council: Council, waiting: 
     council.open(16)
     council.open_item()
     council.clock.forward(timedelta(minutes=1))
-    with act() as now:
+    with begin_write() as now:
         speech = speaking_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
-    with act() as now:
+    with begin_write() as now:
         speaking_actions.give(council.moderator, council.session, speech, "", now)
     assert [*live_checks.seen(), *live_checks.spoken()] == []
-    with act():
+    with begin_write():
         db.session.execute(text("UPDATE session_live SET version = version + 1, state = '{}'"))
         db.session.execute(text("DROP TRIGGER attendance_unvoted"))
         db.session.execute(

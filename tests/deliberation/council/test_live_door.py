@@ -11,7 +11,7 @@ import pytest
 from makers.council import Council, Waiting
 from micro_projects.deliberation.council.live import door_actions, door_rules
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import photo
 from support.live import seen_is_kept
 from support.statements import counted
@@ -104,7 +104,7 @@ def test_only_members_and_only_while_checking_in(council: Council, waiting: Wait
         (council.moderator, "not_allowed"),
     ]
     for who, code in refusals:
-        with pytest.raises(Refused) as refused, act() as now:
+        with pytest.raises(Refused) as refused, begin_write() as now:
             door_actions.check_in_at_door(who, council.session, scan, now)
         assert refused.value.refusal.code == code
     assert signed_in(council, "council01").get(f"{AT}/door").status_code == 403

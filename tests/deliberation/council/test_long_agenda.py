@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.sessions import actions as sessions
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import take_each
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.live import seen_is_kept
 from support.register import beside
 from support.statements import counted
@@ -48,7 +48,7 @@ def test_calling_a_session_asks_nothing_for_each_proposal(story):
     council, found = Council(story.app, story.clock, story.founded), []
     council.convene("垃圾分类")
     for some in (made[:2], made[2:]):
-        with act() as now:
+        with begin_write() as now:
             for proposal in some:
                 opine(story.actor("officer"), proposal, proposal.estimate, now)
         with counted() as asked:
@@ -62,7 +62,7 @@ def assessed(story, *authors):
     """A proposal of each that waits for the council."""
     made = [story.propose(f"项目{n}", 10_000, who) for n, who in enumerate(authors)]
     story.deliberate(made)
-    with act() as now:
+    with begin_write() as now:
         for proposal in made:
             opine(story.actor("officer"), proposal, proposal.estimate, now)
     return Council(story.app, story.clock, story.founded)
@@ -101,7 +101,7 @@ def test_a_notice_asks_nothing_for_each_proposal(story):
 def test_proposals_that_go_back_void_their_votes_and_no_other_by_one_question(story):
     made = [story.propose(f"项目{n}", 10_000) for n in range(4)]
     story.deliberate(made)
-    with act() as now:
+    with begin_write() as now:
         for proposal in made:
             opine(story.actor("officer"), proposal, proposal.estimate, now)
     council = Council(story.app, story.clock, story.founded)
@@ -113,7 +113,7 @@ def test_proposals_that_go_back_void_their_votes_and_no_other_by_one_question(st
         council.vote(number, yes=range(1, 13))
         assert council.declare(number) == "carried"
     officer = story.actor("officer")
-    with counted() as asked, act() as now:
+    with counted() as asked, begin_write() as now:
         take_each(made[:3], "return", by=officer, at=now)
     states = {council.item(n).subject_id: council.motion(n).state for n in range(1, 5)}
     assert [states[one.id] for one in made] == ["voided", "voided", "voided", "carried"]
@@ -129,15 +129,15 @@ def test_who_came_and_how_they_voted_is_written_at_once(story):
     council.begin()
     people = [council.member(n).id for n in range(1, 17)]
     with counted() as asked:
-        with act() as now:
+        with begin_write() as now:
             sessions.check_in_others(council.moderator, council.session, [*people, people[0]], now)
-        with act() as now:
+        with begin_write() as now:
             sessions.open_session(council.moderator, council.session, now)
         council.open_item()
         council.move("main", "各楼设一个回收点")
         council.second(1)
         council.call()
-        with act() as now:
+        with begin_write() as now:
             vote_actions.record_others(council.moderator, council.session, council.motion(), people, now)
     assert len(council.hall.here) == len(council.hall.voted(council.motion())) == 16
     for table in ("attendance", "council_vote"):
@@ -173,7 +173,7 @@ def test_each_item_has_its_own_people_who_stand_aside(inside, clock, founded, mo
 def test_a_vote_reads_the_papers_of_its_own_item_only(story):
     made = [story.propose(f"项目{n}", 10_000) for n in range(3)]
     story.deliberate(made)
-    with act() as now:
+    with begin_write() as now:
         for proposal in made:
             opine(story.actor("officer"), proposal, proposal.estimate, now)
     council, read = Council(story.app, story.clock, story.founded), set()

@@ -35,7 +35,7 @@ from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
 MEMBERS = st.integers(1, 21)
@@ -175,7 +175,7 @@ class Sessions(RuleBasedStateMachine):
         self.council.begin()
         self.council.come(*sorted(came))
         self.book.here = set(came)
-        with act() as now:
+        with begin_write() as now:
             actions.open_session(self.council.moderator, self.council.session, now)
 
     # -- coming, leaving, standing aside

@@ -27,7 +27,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.terms import takes_office
 
@@ -44,7 +44,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -182,7 +182,7 @@ def test_no_one_removes_a_member(council: Council) -> None:
     with refused("wrong_choice"):
         leave(council, 3, why="voted_out")
     entry = db.session.query(RollEntry).filter_by(person_id=council.member(3).id).one()
-    with act() as now:
+    with begin_write() as now:
         db.session.get_one(RollEntry, entry.id).removed_at = now
     proposed = [i.what for i in seat_desk.desk(council.as_("admin"), council.now)]
     assert any("名册" in one for one in proposed)
@@ -193,7 +193,7 @@ def test_the_clock_notes_vacancies_reminds_and_says_what_is_late(council: Counci
     place = council.founded.place()
     holding = queries.holding(place.id, council.member(4).id, today(council))
     assert holding is not None
-    with act():
+    with begin_write():
         db.session.get_one(RoleHolding, holding.id).until_on = today(council) + timedelta(days=20)
     council.pass_days(1)
     letters = db.session.query(Letter).filter_by(person_id=council.member(4).id).all()
@@ -302,10 +302,10 @@ def test_the_database_keeps_seats_by_itself(council: Council) -> None:
         ("UPDATE interest SET text = 'x'", "interest_fixed"),
         ("DELETE FROM interest", "interest_no_delete"),
     ):
-        with pytest.raises(Exception, match=name), act():
+        with pytest.raises(Exception, match=name), begin_write():
             db.session.execute(text(sql))
     taken, free = council.member(1).id, council.as_("resident11").id
-    with act():
+    with begin_write():
         db.session.add(
             RoleHolding(
                 person_id=free,
@@ -321,7 +321,7 @@ def test_the_database_keeps_seats_by_itself(council: Council) -> None:
         f"({holding}, %d, {place.id}, {seat(council, 1).id}, 'elected', '')"
     )
     for person, name in ((free, "council_member_one_sitting"), (taken, "council_member_of_holding")):
-        with pytest.raises(Exception, match=name), act():
+        with pytest.raises(Exception, match=name), begin_write():
             db.session.execute(text(sits % person))
 
 
@@ -330,7 +330,7 @@ def test_the_doctor_sees_a_seat_taken_twice_or_left_empty(council: Council) -> N
         return [f.what for check in (seat_checks.one_on_a_seat, seat_checks.vacancies) for f in check()]
 
     assert said() == []
-    with act():
+    with begin_write():
         db.session.execute(text("DROP TRIGGER council_member_fixed"))
         seats = {n: seat(council, n).id for n in (1, 2)}
         db.session.execute(text(f"UPDATE council_member SET seat_id = {seats[1]} WHERE seat_id = {seats[2]}"))

@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.speaking import actions as speaking_act
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -79,10 +79,10 @@ def test_a_typing_error_is_mended_before_anybody_seconds(moved: Council) -> None
     assert first.post(f"{at}/motions/1/reword", data=data).status_code == 303
     assert "每周清理一次" in first.get(f"{at}/seat").text
     moved.second(1)
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         motion_actions.reword(moved.member(1), moved.session, moved.motion(), "别的", now)
     assert caught.value.refusal is vote_refusals.SECONDED_MEANWHILE
-    with pytest.raises(DatabaseError), act():
+    with pytest.raises(DatabaseError), begin_write():
         db.session.execute(text("UPDATE motion SET text_facts = 'another'"))
 
 
@@ -93,21 +93,21 @@ def test_minutes_have_everybody_what_was_said_and_corrections_by_any_member(
     council.convene("楼道")
     council.begin()
     council.come(*range(1, 18))
-    with act() as now:
+    with begin_write() as now:
         actions.leave(council.moderator, council.session, council.member(17).id, now)  # ticked by mistake
         actions.open_session(council.moderator, council.session, now)
     council.open_item()
-    with act() as now:
+    with begin_write() as now:
         speech = speaking_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
         speaking_actions.give(council.moderator, council.session, speech, "", now)
         speaking_actions.end(council.member(1), council.session, speech, now)
     at, chair = f"/sessions/{council.code}", browser(council, "moderator")
     assert "发言要点" in chair.get(f"{at}/chair").text
     assert chair.post(f"{at}/speeches/1/said", data={"said": "清理要有人签字。"}).status_code == 303
-    with pytest.raises(DatabaseError), act():
+    with pytest.raises(DatabaseError), begin_write():
         db.session.execute(text("UPDATE speech SET seconds = seconds + 1, said = 'another'"))
     council.put_off()
-    with act() as now:
+    with begin_write() as now:
         actions.close(council.moderator, council.session, now)
     paragraphs = minutes_actions.drafts_of(minutes_actions.minutes_of(council.session))
     assert any(f"{council.member(1).name}发言：清理要有人签字。" in p for p in paragraphs)
@@ -137,7 +137,7 @@ def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waitin
     council.convene()
     council.begin()
     council.come(*range(1, 18))
-    with act() as now:
+    with begin_write() as now:
         actions.leave(council.moderator, council.session, council.member(17).id, now)
         actions.open_session(council.moderator, council.session, now)
     council.close()
@@ -155,7 +155,7 @@ def test_who_seconds_means_the_words_that_were_shown(
     who, path = Person(moved.app, login), f"/sessions/{moved.code}/{part}"
     typed = {"member": listed(moved, 2)[0].split()[0]} if part == "chair" else {}
     page = who.open(path)
-    with act() as now:
+    with begin_write() as now:
         motion_actions.reword(moved.member(1), moved.session, moved.motion(), "楼道不再清理。", now)
     assert "和您看到的不一样" in who.press(page, label, 409, **typed).text
     who.press(path, label, **typed)
@@ -173,7 +173,7 @@ def test_the_chair_is_told_that_no_vote_is_called_without_quorum(moved: Council)
 
 def test_signers_are_drawn_again_by_a_number_that_nobody_knows_yet(moved: Council) -> None:
     moved.close()
-    with act() as now:
+    with begin_write() as now:
         minutes_actions.name_lot(
             moved.moderator, moved.session, "双色球第26031期", now + timedelta(days=1), now
         )

@@ -28,7 +28,7 @@ from micro_projects.deliberation.council.speaking import rules as speaking_rules
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -40,12 +40,12 @@ def later(council: Council, minutes: int = 1) -> None:
 
 def order(council: Council, n: int, ruling: str, reason: str) -> None:
     """A member interrupts with a point of order; the chair rules on it a minute later."""
-    with act() as now:
+    with begin_write() as now:
         who = council.member(n)
         asked = speaking_actions.ask(who, council.session, who.id, "point_of_order", now)
         speaking_actions.give(council.moderator, council.session, asked, "", now)
     later(council)
-    with act() as now:
+    with begin_write() as now:
         speech = speaking_queries.speech(council.session.id, asked.number)
         if ruling:
             speaking_actions.rule_on(council.moderator, council.session, speech, ruling, reason, now)
@@ -55,17 +55,17 @@ def order(council: Council, n: int, ruling: str, reason: str) -> None:
 
 def speak(council: Council, n: int, kind: str = "speech", reason: str = "") -> None:
     """A member asks; the chair gives the floor, and it ends a minute later."""
-    with act() as now:
+    with begin_write() as now:
         asked = speaking_actions.ask(council.member(n), council.session, council.member(n).id, kind, now)
     give(council, asked.number, reason)
 
 
 def give(council: Council, number: int, reason: str = "") -> None:
-    with act() as now:
+    with begin_write() as now:
         speech = speaking_queries.speech(council.session.id, number)
         speaking_actions.give(council.moderator, council.session, speech, reason, now)
     later(council)
-    with act() as now:
+    with begin_write() as now:
         speech = speaking_queries.speech(council.session.id, number)
         speaking_actions.end(council.moderator, council.session, speech, now)
 
@@ -74,7 +74,7 @@ def everything(council: Council, waiting: Waiting) -> str:
     """Held, and its minutes' text."""
     waiting.interested = {council.member(3).id}
     council.convene("会议室开放时间", "下季度安排")
-    with act() as now:
+    with begin_write() as now:
         observer_actions.sign_up(council.as_("resident20"), council.session, now)
     council.recuse(16, 1, "亲属住在三号楼。")
     council.challenge(5, 1)
@@ -82,7 +82,7 @@ def everything(council: Council, waiting: Waiting) -> str:
     council.come(*range(1, 15))
     council.come(15, channel="online")
     council.come(16, channel="phone")
-    with act() as now:
+    with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     later(council, 5)
     council.come(17)
@@ -101,7 +101,7 @@ def proposal(council: Council) -> None:
     speak(council, 6)
     speak(council, 7)
     for n in (8, 9):
-        with act() as now:
+        with begin_write() as now:
             speaking_actions.ask(council.member(n), council.session, council.member(n).id, "speech", now)
     give(council, 4, "要先走。")
     give(council, 3)
@@ -109,7 +109,7 @@ def proposal(council: Council) -> None:
     order(council, 11, "not_sustained", "人数够")
     order(council, 12, "", "")
     council.move("defer", by=11)
-    with act() as now:
+    with begin_write() as now:
         motion_actions.let_fall(council.moderator, council.session, council.motion(3), now)
     council.call(2, "roll_call")
     while (turn := council.hall.turn(council.motion(2))) is not None:
@@ -212,7 +212,7 @@ def test_minutes_say_who_wrote_down_a_recusal(council: Council) -> None:
     council.open()
     council.open_item()
     council.recuse(2)
-    with act() as now:
+    with begin_write() as now:
         heard = council.member(3).id
         recusal_actions.recuse(council.moderator, council.session, council.item(), heard, "开锁店", now)
     council.put_off()
@@ -267,10 +267,10 @@ def test_a_paragraph_is_corrected_in_its_own_words(council: Council) -> None:
     assert minutes is not None
     before = minutes_actions.drafts_of(minutes)[0]
     member = council.member(5)
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         minutes_actions.suggest(member, council.session, 1, before, now)
     assert caught.value.refusal.code == "minutes_unchanged"
-    with act() as now:
+    with begin_write() as now:
         minutes_actions.suggest(member, council.session, 1, before.replace("二楼", "三楼"), now)
     client = council.app.test_client()
     page = client.get(f"/sessions/{council.code}/minutes").get_data(as_text=True)

@@ -13,7 +13,7 @@ from makers.council import Council, Waiting
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -111,7 +111,7 @@ def test_a_part_keeps_its_place_when_it_is_amended_or_divided_again(free: Counci
 def test_only_the_mover_or_the_chair_divides_and_not_what_the_program_put(
     free: Council, waiting: Waiting
 ) -> None:
-    with refused("not_mover"), act() as now:
+    with refused("not_mover"), begin_write() as now:
         motion_actions.divide(free.member(2), free.session, free.motion(1), [TEXT], now)
     free.call(1)
     with refused("not_divisible"):
@@ -121,7 +121,7 @@ def test_only_the_mover_or_the_chair_divides_and_not_what_the_program_put(
 def test_an_amendment_is_not_amended_and_a_withdrawn_motion_takes_its_amendments_along(free: Council) -> None:
     free.move("amendment", "改成每两周。", by=3)
     free.second(2, by=4)
-    with refused("no_second_amendment"), act() as now:
+    with refused("no_second_amendment"), begin_write() as now:
         motion_actions.move_motion(
             free.member(5), free.session, free.item(1), "amendment", "改成每月。", now, amends=2
         )
@@ -129,18 +129,18 @@ def test_an_amendment_is_not_amended_and_a_withdrawn_motion_takes_its_amendments
         free.withdraw(1, by=2)
     free.withdraw(1)
     assert [free.motion(n).state for n in (1, 2)] == ["withdrawn", "lapsed"]
-    with act() as now:  # in the room, said aloud
+    with begin_write() as now:  # in the room, said aloud
         motion = motion_actions.move_motion(
             free.moderator, free.session, free.item(1), "main", "x", now, mover_id=free.member(6).id
         )
-    with act() as now:
+    with begin_write() as now:
         motion_actions.withdraw(free.moderator, free.session, motion, now, mover_id=free.member(6).id)
     assert free.motion(3).state == "withdrawn"
 
 
 def test_doctor_finds_nothing_in_the_parts_of_a_motion_that_its_mover_divided(free: Council) -> None:
     parts = ["楼道每周清理一次，由物业负责；", "门口装两盏灯。"]
-    with act() as now:
+    with begin_write() as now:
         motion_actions.divide(free.member(1), free.session, free.motion(1), parts, now)
     assert examined.findings() == []
 

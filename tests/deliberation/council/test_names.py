@@ -16,7 +16,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops import migrations
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -25,7 +25,7 @@ ONE, OTHER = "王伟（第3席）", "王伟（第7席）"
 
 def rename(council: Council, name: str, *members: int) -> None:
     people = [council.member(n).id for n in members]
-    with act():
+    with begin_write():
         db.session.execute(update(Person).where(Person.id.in_(people)).values(public_name=name))
 
 
@@ -79,7 +79,7 @@ def test_votes_recusals_and_minutes_tell_which(council: Council, visits: Visits)
         assert OTHER in text
     council.put_off(2)
     council.close()
-    with act() as now:
+    with begin_write() as now:
         minutes_actions.suggest(council.member(7), council.session, 1, "会议晚开了五分钟。", now)
         minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
     assert f"反对：{OTHER}。" in never_bare(minutes_of(council))
@@ -89,7 +89,7 @@ def test_votes_recusals_and_minutes_tell_which(council: Council, visits: Visits)
 def test_a_committee_names_the_one_who_is_on_it(council: Council, visits: Visits) -> None:
     chosen = [council.member(n).id for n in range(1, 7)] + [council.member(9).id]
     limits = (["project.vary"], Money(50_000_00), date(2027, 12, 31))
-    with act() as now:
+    with begin_write() as now:
         committee_actions.draft(council.moderator, council.founded.place(), chosen, *limits, now)
     [due] = committee_actions.set_due(council.founded.community, council.now)
     assert ONE in never_bare(due.text.chinese())
@@ -97,7 +97,7 @@ def test_a_committee_names_the_one_who_is_on_it(council: Council, visits: Visits
 
 
 def test_the_community_lists_both_who_hold_one_role(council: Council, visits: Visits) -> None:
-    with act():
+    with begin_write():
         workers = [council.as_(login).id for login in ("worker1", "worker2")]
         db.session.execute(update(Person).where(Person.id.in_(workers)).values(public_name="李静"))
     assert visits.sees("", "/c/FT-LH").count("李静") == 2
@@ -109,7 +109,7 @@ def stood(council: Council) -> Council:
     council.convene("楼道堆物")
     council.open()
     council.close()
-    with act() as now:
+    with begin_write() as now:
         minutes_actions.suggest(council.member(5), council.session, 1, "会议晚开了五分钟。", now)
         minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
     council.draw()

@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, CALL, CANCEL = "/c/FT-LH/sessions/new", "下一步：预览将公开的通知", "取消会议，并通知全体成员"
@@ -35,7 +35,7 @@ def disclosed(council: Council) -> list[str]:
 def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Council) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     council.convene()
     chair, author, listener = (Person(council.app, n) for n in ("moderator", "resident01", "resident09"))
@@ -61,7 +61,7 @@ def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Coun
 
 
 def test_a_cancelled_session_does_not_answer_a_requirement(council: Council) -> None:
-    with act() as now:
+    with begin_write() as now:
         required = requirement_actions.start(council.member(1), council.founded.place(), "电梯", now)
         for n in range(2, 6):
             requirement_actions.sign(council.member(n), required, now)
@@ -159,7 +159,7 @@ def test_a_recusal_that_the_sub_district_decided_holds_at_the_next_session(
 
 
 def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:
-    with act() as now:
+    with begin_write() as now:
         dates = cycles.dates(now + timedelta(days=20))
         cycle_actions.plan(council.moderator, council.founded.place(), 2026, Pack(), dates, now)
     with council.app.test_request_context():
@@ -184,12 +184,12 @@ def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:
 
 def test_a_by_election_is_void_before_or_after_its_count(council: Council) -> None:
     place, here = council.founded.place(), "/c/FT-LH/council/seats/5"
-    with act() as now:
+    with begin_write() as now:
         member_actions.resign(council.member(5), place, date(2026, 3, 3), now)
 
     def announce() -> None:
         told = ("elected", date(2026, 3, 4), "二楼", date(2030, 1, 1), ["resident05"])
-        with act() as now:
+        with begin_write() as now:
             election_actions.announce(
                 council.as_("worker1"), place, seat_queries.seat(place.id, 5), *told, now
             )

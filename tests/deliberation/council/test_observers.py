@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.observers import queries as observer_qu
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import PATIENCE
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -36,7 +36,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -81,9 +81,9 @@ def test_first_come_first_seated(two_seats: Council) -> None:
         done(sign_up, council.as_("resident01"), council.session)
     with refused("observers_closed"):
         done(cancel, council.as_("resident02"), council.session)
-    with pytest.raises(Exception, match="session_observer_no_delete"), act():
+    with pytest.raises(Exception, match="session_observer_no_delete"), begin_write():
         db.session.execute(text("DELETE FROM session_observer"))
-    with pytest.raises(Exception, match="session_observer_kept"), act():
+    with pytest.raises(Exception, match="session_observer_kept"), begin_write():
         db.session.execute(
             text("UPDATE session_observer SET at = cancelled_at WHERE cancelled_at IS NOT NULL")
         )
@@ -99,7 +99,7 @@ def test_the_last_seat_under_a_race(two_seats: Council) -> None:
     def one(by: Any) -> None:
         with council.app.app_context():
             together.wait()
-            with act() as now:
+            with begin_write() as now:
                 seats.append(observer_actions.sign_up(by, queries.session(code), now))
             db.session.remove()
 

@@ -13,7 +13,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SESSIONS = "/c/FT-LH/sessions"
@@ -59,7 +59,7 @@ def test_only_the_draft_of_a_committee_that_was_shown_is_taken_back(council: Cou
 
 def test_a_form_of_the_counter_that_is_left_empty_is_not_the_workers_own(council: Council) -> None:
     visits, place = Visits(council.app, council.clock), council.founded.place().id
-    with act() as now:
+    with begin_write() as now:
         people_actions.enrol(place, None, council.as_("worker1").id, "9-901", now)
     session = f"/sessions/{council.convene('电梯').code}"
     visits.sends("resident01", f"{SESSIONS}/requirement", by="residents", topic="电梯停运")

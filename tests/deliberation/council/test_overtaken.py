@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WHY = "议这一项的时候，这件事有了变化"
@@ -32,7 +32,7 @@ def story(council: Council) -> Story:
 def opened(story: Story, council: Council) -> Proposal:
     """A proposal whose item is open."""
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     council.convene("楼道堆物")
     council.open()
@@ -76,7 +76,7 @@ def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Co
     other = story.screened(True, OTHER, "resident02")
     proposal = opened(story, council)
     author, joint = story.as_("resident01"), replace(TEXT, title="两张座椅")
-    with act() as now:
+    with begin_write() as now:
         offer = text_actions.offer_merge(story.as_("resident02"), other, [proposal], joint, now)
     council.call()
     council.vote(no=range(1, 17))
@@ -85,7 +85,7 @@ def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Co
         lambda now: text_actions.answer_merge(author, offer, proposal, True, now),
         lambda now: conditions.opine(story.as_("officer"), proposal, Money.yuan(9_000), now),
     ):
-        with pytest.raises(Refused) as caught, act() as now:
+        with pytest.raises(Refused) as caught, begin_write() as now:
             change(now)
         assert caught.value.refusal.code == "being_voted_on"
     assert council.declare() == "lost"
@@ -106,9 +106,9 @@ def test_what_changed_while_with_the_sub_district_is_only_denied(
     assert council.call() == "to_office"
     waits.due = False
     about = (council.as_("officer"), council.session, council.motion())
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         vote_effects.decide_in_office(*about, True, "同意。", now)
     assert caught.value.refusal.code == "not_granted_any_more"
-    with act() as now:
+    with begin_write() as now:
         vote_effects.decide_in_office(*about, False, "已经撤回。", now)
     assert (council.motion().state, waits.decided) == ("denied", [])

@@ -23,7 +23,7 @@ from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -43,7 +43,7 @@ def test_nobody_is_told_of_a_vote_that_was_not_or_will_not_be_held(council: Coun
     other = story.screened(True, OTHER, "resident02")
     proposal = story.deliberating()
     for one in (other, proposal):
-        with act() as now:
+        with begin_write() as now:
             conditions.opine(story.as_("officer"), one, one.estimate, now)
     assert too_few(council) == "to_residents"
     council.open_item(2)
@@ -86,7 +86,7 @@ def test_a_topic_that_the_committee_passed_back_waits_for_the_council(council: C
         return "楼道堆物" in Objecting(council).browser("moderator").get("/c/FT-LH/sessions/new").text
 
     five, place = [council.member(n).id for n in range(1, 6)], council.founded.place()
-    with act() as now:
+    with begin_write() as now:
         committee_actions.draft(council.moderator, place, five, ["free"], Money(0), date(2027, 12, 31), now)
     council.convene()
     council.open()
@@ -146,7 +146,7 @@ def test_d3_says_what_the_sub_district_decided_in_the_councils_place(
     story.pass_until(proposal, "on_ballot")
     assert too_few(council) == "to_office"
     minuted(council)
-    with act() as now:
+    with begin_write() as now:
         vote_effects.decide_in_office(
             council.as_("officer"), council.session, council.motion(), grant, "已核实。", now
         )

@@ -9,7 +9,7 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.register import beside
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
@@ -21,7 +21,7 @@ def test_from_call_to_minutes(council: Council, monkeypatch: pytest.MonkeyPatch)
     beside(monkeypatch, listens={("minutes_stood", "session"): lambda *a: heard.append(a)})
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         opine(story.as_("officer"), proposal, proposal.estimate, now)
     assert council.convene("楼道堆物怎么办").code == "FT-LH-2026-S01"
     council.open(16)

@@ -31,7 +31,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points.actions import set_point
 from micro_projects.proposals.points.rules import Where
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 FIRM = credit(1)
@@ -47,7 +47,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -96,7 +96,7 @@ def test_found_by_household_kin_firm_and_distance(council: Council, kind: str) -
     waits(council, kind, there)
     household = db.session.query(RollEntry).filter_by(person_id=author).one()
     mate = db.session.query(RollEntry).filter_by(person_id=council.member(1).id).one()
-    with act():
+    with begin_write():
         db.session.get_one(RollEntry, mate.id).household = household.household
     declare = interest_actions.declare
     name = people.secret(author, "name") or ""
@@ -151,7 +151,7 @@ def test_a_challenge_is_told_put_and_decided(council: Council, waiting: Waiting)
     assert any(i.endpoint == "council.recusals" for i in seat_desk.desk(council.member(2), council.now))
     put = recusal_queries.open_challenges(council.item().id)
     assert [(c.id, c.person_id) for c in put] == [(first.id, target), (third.id, council.member(6).id)]
-    with act() as now:
+    with begin_write() as now:
         row = recusal_queries.challenge(first.id)
         recusal_actions.challenge_decided(row, True, council.moderator, now)
     assert aside(council)[target] == ("challenged", recusal_rules.CARRIED)
@@ -201,7 +201,7 @@ def test_the_database_keeps_recusals_by_itself(council: Council, waiting: Waitin
         ("UPDATE recusal_challenge SET reason = 'x'", "recusal_challenge_fixed"),
         ("DELETE FROM recusal_challenge", "recusal_challenge_no_delete"),
     ):
-        with pytest.raises(Exception, match=name), act():
+        with pytest.raises(Exception, match=name), begin_write():
             db.session.execute(text(sql))
 
 

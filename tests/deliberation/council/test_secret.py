@@ -25,7 +25,7 @@ from micro_projects.deliberation.council.sessions import actions
 from micro_projects.extensions import Base, db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 registry.load_models()
@@ -43,7 +43,7 @@ def refused(code: str) -> Iterator[None]:
 @contextmanager
 def guarded(name: str) -> Iterator[None]:
     """The database refuses, by that trigger."""
-    with pytest.raises(Exception, match=name), act():
+    with pytest.raises(Exception, match=name), begin_write():
         yield
 
 
@@ -59,7 +59,7 @@ class TakenBackError(Exception):
 @contextmanager
 def taken_back() -> Iterator[datetime]:
     """An act that fails at its very end."""
-    with suppress(TakenBackError), act() as now:
+    with suppress(TakenBackError), begin_write() as now:
         yield now
         raise TakenBackError
 
@@ -73,7 +73,7 @@ def secret(council: Council, waiting: Waiting) -> Council:
     council.come(*range(1, 15))
     council.come(15, channel="phone")
     council.come(16, channel="online")
-    with act() as now:
+    with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     council.open_item(1)
     council.move("main", "由物业清理。")
@@ -94,7 +94,7 @@ def files() -> list[Path]:
 
 def slip(council: Council, n: int) -> str:
     """A code for a member."""
-    with act() as now:
+    with begin_write() as now:
         return secret_actions.give_slip(
             council.moderator, council.session, council.motion(), council.member(n).id, now
         )
@@ -102,7 +102,7 @@ def slip(council: Council, n: int) -> str:
 
 def by_slip(council: Council, code: str, choice: str) -> None:
     """Typed on the tablet."""
-    with act() as now:
+    with begin_write() as now:
         secret_actions.vote_by_slip(
             secret_actions.VISITOR, council.session, council.motion(), code.replace("-", ""), choice, now
         )
@@ -113,7 +113,7 @@ def test_cast_changed_counted(secret: Council) -> None:
     secret.vote(no=[1], abstain=[16])
     with refused("secret_by_phone"):
         secret.vote(yes=[15])
-    with refused("secret_is_own"), act() as now:
+    with refused("secret_is_own"), begin_write() as now:
         people = [secret.member(15).id]
         vote_actions.record_votes(secret.moderator, secret.session, secret.motion(), people, "yes", now)
     assert len(secret.hall.voted(secret.motion())) == 13
@@ -388,13 +388,13 @@ def test_a_member_asks_and_the_chair_sees_it(council: Council, waiting: Waiting)
     council.convene("楼道")
     council.open(16)
     council.open_item(1)
-    with refused("not_secret"), act() as now:
+    with refused("not_secret"), begin_write() as now:
         motion_actions.ask_secret(council.member(3), council.session, council.motion(1), now)
     council.put_off(1)
     council.open_item(2)
     council.move("main", "x", item=2)
-    with act() as now:
+    with begin_write() as now:
         motion_actions.ask_secret(council.member(3), council.session, council.motion(2), now)
-    with act() as now:
+    with begin_write() as now:
         motion_actions.ask_secret(council.member(4), council.session, council.motion(2), now)
     assert council.motion(2).secret_asked_by == council.member(3).id

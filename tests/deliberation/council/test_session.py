@@ -28,7 +28,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.overtaken import overtaken
 
@@ -45,7 +45,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -140,7 +140,7 @@ def test_opening_waits_for_the_hour(council: Council, waiting: Waiting) -> None:
 def test_the_database_opens_no_session_without_a_count(council: Council, waiting: Waiting) -> None:
     council.convene()
     council.begin()
-    with pytest.raises(Exception, match="council_session_opened"), act():
+    with pytest.raises(Exception, match="council_session_opened"), begin_write():
         db.session.execute(text("UPDATE council_session SET state = 'open' WHERE state = 'checking_in'"))
 
 
@@ -326,21 +326,21 @@ def test_the_database_takes_no_vote_of_the_recused_or_absent(council: Council, w
     insert = "INSERT INTO council_vote (motion_id, person_id, choice, at, entered_by) VALUES (:m, :p, 'yes', :t, :p)"
     council_call = [council.member(2).id, council.member(1).id, council.member(20).id]
     for person in council_call[:1]:  # before the roll is called
-        with pytest.raises(Exception, match="council_vote_entitled"), act() as now:
+        with pytest.raises(Exception, match="council_vote_entitled"), begin_write() as now:
             db.session.execute(text(insert), {"m": motion.id, "p": person, "t": now_of(now)})
     council.call()
     for person in council_call[1:]:
-        with pytest.raises(Exception, match="council_vote_entitled"), act() as now:
+        with pytest.raises(Exception, match="council_vote_entitled"), begin_write() as now:
             db.session.execute(text(insert), {"m": motion.id, "p": person, "t": now_of(now)})
     council.vote(yes=[2])
-    with pytest.raises(Exception, match="recusal_unvoted"), act() as now:
+    with pytest.raises(Exception, match="recusal_unvoted"), begin_write() as now:
         db.session.execute(
             text(
                 "INSERT INTO recusal (item_id, person_id, source, reason, at) VALUES (:i, :p, 'declared', '', :t)"
             ),
             {"i": council.item().id, "p": council_call[0], "t": now_of(now)},
         )
-    with pytest.raises(Exception, match="attendance_unvoted"), act() as now:
+    with pytest.raises(Exception, match="attendance_unvoted"), begin_write() as now:
         db.session.execute(
             text("UPDATE attendance SET left_at = :t WHERE person_id = :p"),
             {"p": council_call[0], "t": now_of(now)},
@@ -363,18 +363,18 @@ def test_the_database_takes_no_typed_result(council: Council, waiting: Waiting) 
         typed.replace("ayes=9", "ayes=2").replace("entitled=16", "entitled=3").replace("needed=9", "needed=2")
         + ", state = 'carried'",
     ):
-        with pytest.raises(Exception, match="motion_counted"), act():
+        with pytest.raises(Exception, match="motion_counted"), begin_write():
             db.session.execute(text(sql))
     assert council.declare() == "lost"
     for sql in ("UPDATE motion SET ayes = 16", "UPDATE motion SET text = 'x'"):
-        with pytest.raises(Exception, match="motion_fixed"), act():
+        with pytest.raises(Exception, match="motion_fixed"), begin_write():
             db.session.execute(text(sql))
-    with pytest.raises(Exception, match="motion_"), act():
+    with pytest.raises(Exception, match="motion_"), begin_write():
         db.session.execute(text("UPDATE motion SET state = 'carried'"))
-    with pytest.raises(Exception, match="motion_steps"), act():
+    with pytest.raises(Exception, match="motion_steps"), begin_write():
         db.session.execute(text("UPDATE motion SET state = 'seconded'"))
     for sql in ("UPDATE council_vote SET choice = 'no'", "DELETE FROM council_vote"):
-        with pytest.raises(Exception, match="council_vote_"), act():
+        with pytest.raises(Exception, match="council_vote_"), begin_write():
             db.session.execute(text(sql))
 
 
@@ -593,11 +593,11 @@ def test_an_objection_to_the_procedure_voids_the_session(council: Council, waiti
     council.call()
     council.vote(yes=range(1, 10))
     council.declare()
-    with act() as now:
+    with begin_write() as now:
         void = calls("objection_upheld", "session", council.session.id, None, "fact", council.moderator, now)
     assert void is None
     assert council.motion().state == "carried"
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "session", council.session.id, None, "procedure", council.moderator, now)
     assert council.motion().state == "voided"
 
@@ -610,11 +610,11 @@ def test_a_proposal_that_goes_back_voids_its_vote(council: Council, waiting: Wai
     council.vote(yes=range(1, 10))
     council.declare()
     proposal = SimpleNamespace(id=waiting.subject.id, ref=waiting.subject)
-    with act() as now:
-        journal.write(council.as_("officer"), "proposal.return", waiting.subject, now)
+    with begin_write() as now:
+        journal.write_audit_entry(council.as_("officer"), "proposal.return", waiting.subject, now)
         hooks.proposal_moved(proposal, "withdraw", now)
     assert council.motion().state == "carried"
-    with act() as now:
+    with begin_write() as now:
         hooks.proposal_moved(proposal, "return", now)
     assert council.motion().state == "voided"
     assert not [f for f in transitions() if "motion" in f.what]
@@ -739,7 +739,7 @@ def test_the_number_is_named_before_it_is_known(ended: Council) -> None:
 
 @pytest.mark.each_database
 def test_drafted_minutes_never_change(ended: Council) -> None:
-    with pytest.raises(Exception, match="minutes_fixed"), act():
+    with pytest.raises(Exception, match="minutes_fixed"), begin_write():
         db.session.execute(text("UPDATE minutes SET paragraphs = '[]'"))
 
 

@@ -16,7 +16,7 @@ from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.live import seen_is_kept
 from support.statements import counted
 
@@ -32,14 +32,14 @@ def open_item(council: Council, waiting: Waiting) -> Council:
     council.come(*range(1, 16))
     council.come(16, channel="online")
     council.recuse(3)
-    with act() as now:
+    with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     council.open_item(1)
     return council
 
 
 def ask(council: Council, n: int, kind: str = "speech", by: Actor | None = None) -> int:
-    with act() as now:
+    with begin_write() as now:
         who = council.member(n)
         number = speaking_actions.ask(by or who, council.session, who.id, kind, now).number
     council.clock.forward(timedelta(seconds=1))
@@ -47,7 +47,7 @@ def ask(council: Council, n: int, kind: str = "speech", by: Actor | None = None)
 
 
 def press(council: Council, what: Any, number: int, *more: Any, by: Actor | None = None) -> None:
-    with act() as now:
+    with begin_write() as now:
         speech = speaking_queries.speech(council.session.id, number)
         what(by or council.moderator, council.session, speech, *more, now)
     seen_is_kept(council.session)
@@ -253,7 +253,7 @@ def test_the_database_keeps_it_too(open_item: Council) -> None:
     item, other = council.item(1).id, council.item(2).id
 
     def write(statement: Any, match: str) -> None:
-        with pytest.raises(Exception, match=match), act():
+        with pytest.raises(Exception, match=match), begin_write():
             db.session.execute(statement)
 
     given = db.session.scalars(select(Speech.given_at).where(Speech.number == one)).one()

@@ -12,7 +12,7 @@ from makers.council import Council
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW, ODD, TYPING = "/c/FT-LH/sessions/new", timedelta(seconds=40, microseconds=7), timedelta(minutes=3)
@@ -61,7 +61,7 @@ def test_a_forum_is_called_for_the_time_that_a_refusal_asks_for(council: Council
             responsible="committee",
             parts=(("moderator", "林主持"), ("notes", "周记录")),
         )
-        with act() as now:
+        with begin_write() as now:
             forums.call(council.as_("worker1"), council.founded.place(), plan, now)
 
     council.clock.forward(ODD)

@@ -23,7 +23,7 @@ from micro_projects.proposals.points.actions import set_point
 from micro_projects.proposals.points.rules import Where
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence import queries as evidence
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -54,9 +54,9 @@ def test_open_data_knows_what_a_session_of_another_year_made_of_a_proposal(
     proposal = story.deliberating()
     later = cycles.opened(council.founded, council.now, year=2027)
     council.convene("别的事", days=60 if ends else 5)
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
-    with act() as now:
+    with begin_write() as now:
         due = convening_actions.due_motions(proposal.place_id, now)
         convening_actions.add_items(council.session, due, [], now, after=1)
     story.pass_days(59 if ends else 0)
@@ -83,9 +83,9 @@ def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
     council.tick()
     size = evidence.heads(evidence.scope("FT-LH/2026"))[-1].size
     before = b"".join(bundle.make("FT-LH/2026"))
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
-    with act() as now:
+    with begin_write() as now:
         due = convening_actions.due_motions(proposal.place_id, now)
         convening_actions.add_items(council.session, due, [], now, after=1)
     council.open()
@@ -112,7 +112,7 @@ def test_a_motion_needs_the_majority_of_its_subjects_year(
 ) -> None:
     story = Story(council.app, council.clock, council.founded).begin(Pack(majority=own))
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     cycles.opened(council.founded, council.now, Pack(majority=later), 2027)
     council.convene("楼道堆物")
@@ -134,7 +134,7 @@ def test_who_lives_near_stands_aside_by_the_distance_of_the_proposals_year(counc
     assert map_ is not None
     extent = map_.map.extent
     there = At((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
-    with act() as now:
+    with begin_write() as now:
         set_point(story.as_("worker1"), proposal, Where(at=there), now)
         home = interest_actions.declare(member, place, "property", "", now)
         interest_actions.put_on_map(member, place, home.id, At(there.lon, there.lat + 200), now)

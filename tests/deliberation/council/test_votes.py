@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
@@ -29,7 +29,7 @@ def refused(code: str) -> Iterator[None]:
 @contextmanager
 def guarded(name: str) -> Iterator[None]:
     """The database refuses, by that trigger."""
-    with pytest.raises(Exception, match=name), act():
+    with pytest.raises(Exception, match=name), begin_write():
         yield
 
 
@@ -46,7 +46,7 @@ def called(council: Council, waiting: Waiting) -> Council:
     council.come(*range(1, 15))
     council.come(15, channel="phone")
     council.come(16, channel="online")
-    with act() as now:
+    with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     council.open_item()
     council.call(form="roll_call")
@@ -61,7 +61,7 @@ def whose_turn(council: Council) -> int | None:
 
 def answer(council: Council, n: int, choice: str = "yes") -> None:
     """The chair records what was said in the room; online one answers oneself."""
-    with act() as now:
+    with begin_write() as now:
         if council.hall.here[council.member(n).id].channel == "online":
             vote_actions.vote(council.member(n), council.session, council.motion(), choice, now)
         else:

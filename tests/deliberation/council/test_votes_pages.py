@@ -146,8 +146,8 @@ def test_a_code_that_nobody_has_waits_after_many_tries(room: Room) -> None:
     room.post("council02", "/motions/1/second")
     room.post("moderator", "/motions/1/call", form="secret")
     for _ in range(TRIES):
-        room.post("", "/secret", 422, code=base32.drawn(8), choice="yes")
-    room.post("", "/secret", 429, code=base32.drawn(8), choice="yes")
+        room.post("", "/secret", 422, code=base32.generate_code(8), choice="yes")
+    room.post("", "/secret", 429, code=base32.generate_code(8), choice="yes")
     room.post("moderator", "/motions/1/slips", member=room.token(7))
     slips = room.get("moderator", "/motions/1/slips")
     (code,) = re.findall(r'vote-code">([0-9A-Z]{4}-[0-9A-Z]{4})<', slips)

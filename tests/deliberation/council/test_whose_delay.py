@@ -19,21 +19,23 @@ from micro_projects.kernel import canonical
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.i18n.messages import fill
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import format_message
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
 def late(subject) -> list[str]:
     entries = [one for one in log.entries_of(subject.ref) if one.kind.endswith(".overdue")]
-    return [fill(one.sentence, canonical.load(one.sentence_facts.encode()), "zh") for one in entries]
+    return [
+        format_message(one.sentence, canonical.load(one.sentence_facts.encode()), "zh") for one in entries
+    ]
 
 
 def test_an_appeal_against_screening(council: Council) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal, visits = story.screened(passed=False), Objecting(story)
-    with act() as now:
+    with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
     assert too_few(council) == "to_office"
     council.close()
@@ -58,7 +60,7 @@ def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.selected()
     no = decision_actions.Ruling(False, "街办纪〔2026〕12号", date(2026, 6, 1), "")
-    with act() as now:
+    with begin_write() as now:
         decision_actions.decide(
             story.as_("officer"), proposal, replace(no, ground="safety", reason="不合消防标准。"), now
         )
@@ -70,7 +72,7 @@ def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
     [said] = late(proposal)
     assert f"是否提请区里复议，应在{until}前由街道" in said
     assert "前由街道代为决定" in Objecting(story).sees("", f"/proposals/{proposal.code}")
-    with act() as now:
+    with begin_write() as now:
         vote_effects.decide_in_office(
             story.as_("district"), council.session, council.motion(), grant, "已研究。", now
         )

@@ -23,7 +23,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
@@ -31,7 +31,7 @@ JOINT = replace(TEXT, title="座椅和软垫一起做", kind="works", estimate=M
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -77,7 +77,7 @@ def test_the_committee_speaks_in_time_or_its_silence_is_noted(story: Story) -> N
     proposal = story.screened()
     story.pass_until(proposal, "deliberating")
     refused("not_allowed", lambda now: actions.opine_on_agenda(story.as_("worker1"), story.cycle, "好", now))
-    with act() as now:
+    with begin_write() as now:
         actions.opine_on_agenda(story.as_("committee"), story.cycle, "先办急的。", now)
     refused(
         "agenda_done", lambda now: actions.opine_on_agenda(story.as_("committee"), story.cycle, "好", now)
@@ -103,18 +103,18 @@ def test_silence_changes_nothing(story: Story) -> None:
 def test_amending_keeps_the_old_and_asks_for_a_new_opinion(story: Story) -> None:
     proposal = story.deliberating()
     author = story.as_("resident01")
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
     refused("nothing_changed", lambda now: text_actions.amend(author, proposal, TEXT, now))
     refused("fields_missing", lambda now: text_actions.amend(author, proposal, replace(TEXT, wish=""), now))
     dear = replace(TEXT, estimate=Money(200_000_01))
     refused("over_cap", lambda now: text_actions.amend(author, proposal, dear, now))
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(author, proposal, replace(TEXT, title="两张座椅"), now)
     assert (proposal.version, proposal.title) == (2, "两张座椅")
     assert proposals.version(proposal.id, 1).title == TEXT.title
     assert opinion_queries.blocked(proposal) == "no_opinion"
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
     story.advance(proposal)
     refused("not_deliberating", lambda now: text_actions.amend(author, proposal, TEXT, now))
@@ -132,14 +132,14 @@ def test_a_merge_by_agreement_of_all(story: Story) -> None:
     refused("not_author", lambda now: text_actions.offer_merge(other, first, [second], JOINT, now))
     numbered = replace(JOINT, wish=f"{JOINT.wish}请打13800000051。")
     refused("public_contact", lambda now: text_actions.offer_merge(one, first, [second], numbered, now))
-    with act() as now:
+    with begin_write() as now:
         offer = text_actions.offer_merge(one, first, [second], JOINT, now)
     assert [one["deadline"] for one in desk_lines(other, story.now, "是否同意合并")] == [offer.due_at]
     refused("merge_open", lambda now: text_actions.offer_merge(other, second, [first], JOINT, now))
     assert first.version == 1
     refused("merge_closed", lambda now: text_actions.answer_merge(one, offer, first, True, now))
     refused("not_author", lambda now: text_actions.answer_merge(one, offer, second, True, now))
-    with act() as now:
+    with begin_write() as now:
         text_actions.answer_merge(other, offer, second, True, now)
     assert (first.state, first.version, first.title) == ("deliberating", 2, JOINT.title)
     assert (second.state, second.merged_into_id) == ("merged", first.id)
@@ -151,7 +151,7 @@ def test_an_author_is_not_asked_to_agree_to_their_own_offer(story: Story) -> Non
     own, other = story.screened(), story.screened(words=OTHER, who="resident02")
     second = story.screened(words=replace(TEXT, title="再添两张座椅"))
     story.pass_until(own, "deliberating")
-    with act() as now:
+    with begin_write() as now:
         text_actions.offer_merge(story.as_("resident01"), own, [second, other], JOINT, now)
     asked = db.session.scalars(sa.select(Letter.person_id).where(Letter.msgid == notifications.MERGE_OFFERED))
     assert list(asked) == [other.author_id]
@@ -159,9 +159,9 @@ def test_an_author_is_not_asked_to_agree_to_their_own_offer(story: Story) -> Non
 
 def test_one_refusal_ends_a_merge(story: Story) -> None:
     first, second = two(story)
-    with act() as now:
+    with begin_write() as now:
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
-    with act() as now:
+    with begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, second, False, now, reason="地点不同")
     assert offer.outcome == "declined"
     assert (first.version, second.state) == (1, "deliberating")
@@ -169,11 +169,11 @@ def test_one_refusal_ends_a_merge(story: Story) -> None:
 
 def test_a_merge_of_changed_texts_is_stale(story: Story) -> None:
     first, second = two(story)
-    with act() as now:
+    with begin_write() as now:
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), first, replace(TEXT, title="改了"), now)
-    with act() as now:
+    with begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     assert offer.outcome == "stale"
     assert (first.title, second.state) == ("改了", "deliberating")
@@ -187,7 +187,7 @@ def test_a_merge_of_changed_texts_is_stale(story: Story) -> None:
 )
 def test_what_the_council_may_do(story: Story, choice: str, state: str) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, choice, story.as_("moderator"), now)
     assert proposal.state == state
 
@@ -195,10 +195,10 @@ def test_what_the_council_may_do(story: Story, choice: str, state: str) -> None:
 def test_deferred_again_and_then_advanced(story: Story) -> None:
     proposal = story.deliberating()
     moderator = story.as_("moderator")
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
     for _ in range(2):
-        with act() as now:
+        with begin_write() as now:
             calls("motion_decided", "proposal.advance", proposal.id, "defer", moderator, now)
     assert proposal.state == "deferred"
     assert len(calls("agenda_due", "proposal.advance", proposal.place_id, story.now)) == 1

@@ -18,7 +18,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.founded
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -35,7 +35,7 @@ def refused(code: str, do: Callable[[datetime], object]) -> None:
 def said(
     story: Story, proposal: Proposal, words: str = "好", stance: str = "for", who: str = "resident05"
 ) -> Comment:
-    with act() as now:
+    with begin_write() as now:
         return actions.comment(story.as_(who), proposal, stance, words, now)
 
 
@@ -70,7 +70,7 @@ def test_replies_are_of_one_level_and_of_the_same_proposal(story: Story) -> None
     other = proposals.by_id(other.id)
     first = said(story, proposal)
     resident = story.as_("resident06")
-    with act() as now:
+    with begin_write() as now:
         below = actions.reply(resident, proposal, first, "同意", now)
     refused("one_level", lambda now: actions.reply(resident, proposal, below, "再说", now))
     refused("no_comment", lambda now: actions.reply(resident, other, first, "张冠李戴", now))
@@ -90,13 +90,13 @@ def test_own_words_are_edited_for_ten_minutes_then_corrected(story: Story) -> No
 
     refused("same_words", revise("要装四张座椅。"))
     story.clock.forward(timedelta(minutes=9, seconds=59))
-    with act() as now:
+    with begin_write() as now:
         assert not actions.revise(
             author, proposal, comment, "要装五张座椅。", now, correcting=False
         ).correction
     story.clock.forward(timedelta(seconds=1))
     refused("edit_over", revise("要装六张座椅。"))
-    with act() as now:
+    with begin_write() as now:
         assert actions.revise(author, proposal, comment, "要装六张座椅。", now, correcting=True).correction
     row = queries.threads(proposal.id, 0, 10, None)[0]
     assert row.edited is not None
@@ -104,7 +104,7 @@ def test_own_words_are_edited_for_ten_minutes_then_corrected(story: Story) -> No
     assert queries.said([comment.id])[comment.id].edition == 3
     assert queries.shown([proposal.id], 20)[proposal.id] == [("for", "要装六张座椅。")]
     for n in range(rules.MOST_EDITIONS - 3):
-        with act() as now:
+        with begin_write() as now:
             actions.revise(author, proposal, comment, f"第{n}次", now, correcting=True)
     refused("enough_editions", revise("还要改", correcting=True))
 
@@ -131,7 +131,7 @@ def test_the_database_itself_guards_words(story: Story) -> None:
     other = story.screened(words=OTHER, who="resident02")
     proposal = story.deliberating()
     comment = said(story, proposal)
-    with act() as now:
+    with begin_write() as now:
         below = actions.reply(story.as_("resident06"), proposal, comment, "同意", now)
     stranger, late = story.as_("resident07").id, comment.at + timedelta(minutes=11)
     new_text = "INSERT INTO comment_text (comment_id, number, author_id, text, correction, at) VALUES "
@@ -214,7 +214,7 @@ def test_a_worker_enters_for_a_resident_whose_hour_it_counts_in(story: Story, cl
     assert entry is not None
     worker = story.as_("worker1")
     for n in range(story.cycle.pack.said_per_hour):
-        with act() as now:
+        with begin_write() as now:
             row = actions.comment(worker, proposal, "", f"第{n}句", now, entry=entry)
         assert row.author_id == entry.person_id
     refused("too_many_said", lambda now: actions.comment(worker, proposal, "", "多", now, entry=entry))
@@ -237,7 +237,7 @@ def test_a_page_asks_the_same_however_much_was_said(story: Story, client: Client
     with counted() as none_asked:
         assert client.get(here).status_code == 200
     author, started = story.as_("resident05"), story.now
-    with act() as now:
+    with begin_write() as now:
         for n in range(300):
             parent = None
             row = Comment(
@@ -272,9 +272,9 @@ def test_what_is_hidden_is_counted_in_the_notice_and_not_shown(story: Story) -> 
     gone = said(story, proposal, "他家电话82000000", "against")
     said(story, proposal, "我赞成", "for", "resident06")
     words = reviews.words(token_of(gone))[0]
-    with act() as now:
+    with begin_write() as now:
         report = review_actions.report(story.as_("resident08"), words, "personal", "有电话号码", now)
-    with act() as now:
+    with begin_write() as now:
         review = reviews.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)
     assert queries.arguments([proposal.id])[proposal.id] == {"for": 1, "hidden": 1}

@@ -22,7 +22,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -36,17 +36,17 @@ def offered(story: Story) -> tuple[Proposal, Proposal, Merge]:
     """Two proposals seconded by different people, and an offer to make them one."""
     first = story.screened()
     second = story.seconded(words=OTHER, who="resident02", by=12)
-    with act() as now:
+    with begin_write() as now:
         screening_actions.screen(story.as_("officer"), second, True, None, "形式要件齐备。", now)
     story.pass_until(first, "deliberating")
     first, second = proposals.by_id(first.id), proposals.by_id(second.id)
-    with act() as now:
+    with begin_write() as now:
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
     return first, second, offer
 
 
 def refusal(story: Story, offer: Merge, proposal: Proposal, agreed: bool, **more: str) -> str:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, proposal, agreed, now, **more)
     return caught.value.refusal.code
 
@@ -82,7 +82,7 @@ def test_who_seconded_either_seconds_the_joint_one_once(story: Story) -> None:
     one, other = (set(proposals.seconding_entries(p.id, place)) for p in (first, second))
     assert one & other
     assert one ^ other
-    with act() as now:
+    with begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     assert set(proposals.seconding_entries(first.id, place)) == one | other
     assert first.seconds == len(one | other)
@@ -107,7 +107,7 @@ def test_a_withdrawn_proposal_ends_the_offer_and_frees_the_other(story: Story) -
     tick(story.app)
     db.session.rollback()
     assert queries.merge_by_id(offer.id).outcome == "open"
-    with act() as now:
+    with begin_write() as now:
         proposal_actions.withdraw(story.as_("resident02"), second, now)
     tick(story.app)
     db.session.rollback()
@@ -118,7 +118,7 @@ def test_a_withdrawn_proposal_ends_the_offer_and_frees_the_other(story: Story) -
 
 def test_an_amended_proposal_ends_the_offer(story: Story) -> None:
     first, _second, offer = offered(story)
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), first, replace(TEXT, title="改了"), now)
     tick(story.app)
     db.session.rollback()
@@ -134,7 +134,7 @@ def test_what_an_objection_holds_is_merged_away_only_once_that_is_over(story: St
     visits.decides(visits.takes_up(at), "fact")
     assert refusal(story, offer, second, True) == "notice_running"
     story.pass_days(21)
-    with act() as now:
+    with begin_write() as now:
         first = proposals.by_id(offer.survivor_id)
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
@@ -144,7 +144,7 @@ def test_what_an_objection_holds_is_merged_away_only_once_that_is_over(story: St
 def test_a_letter_found_after_the_merge_is_against_the_joint_proposal(story: Story) -> None:
     first, second, offer = offered(story)
     story.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     visits = Objecting(story)
     at = visits.letter(newest(second, "D1"), second.code)

@@ -16,7 +16,7 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.terms import leaves, takes_office
@@ -80,7 +80,7 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
     assert client.get(url).mimetype == "image/jpeg"
     words = conduct.contributed(url.split("/")[2])
     assert words
-    with act() as now:
+    with begin_write() as now:
         review_actions.report(story.as_("resident06"), words, "personal", "拍到了门牌。", now)
     review = db.session.scalars(sa.select(WordsReview)).one()
     judged = f"/files/{db.session.scalars(sa.select(File.token)).one()}/960"
@@ -89,7 +89,7 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
     assert judged in client.get(f"/words/reviews/{review.token}").text
     assert client.get(judged).status_code == 200
     sign_in(client, "resident06")
-    with act() as now:
+    with begin_write() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "拍到了门牌。", now)
     assert client.get(url).status_code == 404
     assert not picture_on(client.get(f"{here}/discussion").text)

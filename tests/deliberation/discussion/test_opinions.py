@@ -31,8 +31,8 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -45,7 +45,7 @@ def sign_in(client: Client, login: str) -> None:
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -109,13 +109,13 @@ def test_each_kind_by_its_rules(story: Story) -> None:
     refused("name_needed", lambda now: give(officer, proposal, Given("legality", capacity="counsel"), now))
     refused("unknown_choice", lambda now: give(officer, proposal, Given("legality", capacity="quoted"), now))
     assert not opinion_queries.may_advance(proposal)
-    with act() as now:
+    with begin_write() as now:
         give(officer, proposal, Given("feasibility", False, "地下有管线。"), now)
     assert opinion_queries.may_advance(proposal)  # the council weighs that
     due = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
     assert "没有价格" in due[0].text.chinese()
     refused("not_feasible", lambda now: give(officer, proposal, conditions.priced(Money.yuan(1)), now))
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(officer, proposal, Money.yuan(17_000), now)
         conditions.lawful(officer, proposal, now)
     assert calls("price", "proposal", proposal.id) == Money.yuan(17_000)
@@ -128,7 +128,7 @@ def test_nobody_opines_on_what_is_theirs(story: Story) -> None:
     author = story.as_("resident01")
     entry = db.session.scalars(sa.select(RollEntry).where(RollEntry.person_id == author.id)).one()
     officer = story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         db.session.add(
             RollEntry(
                 place_id=entry.place_id,
@@ -161,9 +161,9 @@ def asked(story: Story, who: str) -> bool:
 def test_the_author_of_what_was_merged_into_it_is_not_asked_for_an_opinion(story: Story) -> None:
     part = story.screened(True, OTHER, "resident02")
     whole = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         part.merged_into_id = whole.id
-        take(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
+        transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
         give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
     assert (asked(story, "resident02"), asked(story, "officer")) == (False, True)
 
@@ -171,11 +171,11 @@ def test_the_author_of_what_was_merged_into_it_is_not_asked_for_an_opinion(story
 def test_a_new_text_needs_all_three_anew(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(officer, proposal, Money.yuan(17_000), now)
         conditions.lawful(officer, proposal, now)
     assert opinion_queries.awaited() == []
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     assert opinion_queries.blocked(proposal) == "no_opinion"
     assert [one.lacking for one in opinion_queries.awaited()] == [("opinion", "legality")]
@@ -205,7 +205,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
         "items_needed",
         lambda now: opinion_actions.commission_quotation(moderator, proposal, "某公司", [], "", now),
     )
-    with act() as now:
+    with begin_write() as now:
         quote(now)
     assert opinion_queries.may_advance(proposal)
     assert calls("price", "proposal", proposal.id) == Money.yuan(17_000)
@@ -216,7 +216,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
 
 def test_a_price_above_the_cap_may_not_advance(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money(200_000_01), now)
     assert calls("agenda_due", "proposal.advance", proposal.place_id, story.now) == []
     moderator = story.as_("moderator")
@@ -263,7 +263,7 @@ def test_the_database_keeps_an_opinion_whole(story: Story, changes: dict[str, st
 
 def test_the_database_keeps_a_prices_items(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(100), now)
     priced = opinion_queries.of(proposal).of["price"].id
     more = "INSERT INTO opinion_item (opinion_id, number, item, unit, quantity, unit_price, amount) VALUES "

@@ -10,7 +10,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.founded
 def test_the_motion_to_advance_names_who_resolves(inside, clock, founded, resolve_by, ending) -> None:
     story = Story(inside, clock, founded).begin(Pack(resolve_by=resolve_by))
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
     (due,) = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
     assert due.text.chinese().endswith(f"价格¥17,500.00）{ending}")
@@ -29,12 +29,12 @@ def test_the_motion_to_advance_names_who_resolves(inside, clock, founded, resolv
 
 def test_from_opinion_to_notice(story: Story) -> None:
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         assert calls("agenda_due", "proposal.advance", proposal.place_id, now) == []
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
     due = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
     assert [one.subject for one in due] == [proposal.ref]
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
     assert proposals.by_id(proposal.id).state == "advanced"
     motion = SimpleNamespace(
@@ -46,7 +46,7 @@ def test_from_opinion_to_notice(story: Story) -> None:
         abstain=1,
         text="同意",
     )
-    with act() as now:
+    with begin_write() as now:
         calls.emit(
             "minutes_stood",
             "session",

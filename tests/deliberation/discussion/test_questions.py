@@ -25,7 +25,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -33,13 +33,13 @@ pytestmark = pytest.mark.founded
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
 
 def asked(story: Story, proposal: Proposal, to: str = "officer", who: str = "resident05") -> Question:
-    with act() as now:
+    with begin_write() as now:
         return actions.ask(story.as_(who), proposal, to, "谁来管？", now)
 
 
@@ -78,7 +78,7 @@ def test_a_question_is_answered_once_by_whom_it_was_put_to(story: Story) -> None
     refused("not_asked", lambda now: actions.answer(story.as_("worker1"), question, proposal, "物业", now))
     refused("not_asked", lambda now: actions.answer(story.as_("resident01"), question, proposal, "我", now))
     refused("not_on_roll", lambda now: actions.answer(story.as_("district"), question, proposal, "我", now))
-    with act() as now:
+    with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     refused(
         "already_answered", lambda now: actions.answer(story.as_("officer"), question, proposal, "他", now)
@@ -99,7 +99,7 @@ def test_the_author_may_be_asked_and_answers(story: Story) -> None:
     assert desk_queries.ANSWER in [item.what for item in desk_queries.desk(author, story.now)]
     assert desk_queries.desk(story.as_("resident06"), story.now) == []
     refused("not_asked", lambda now: actions.answer(story.as_("officer"), question, proposal, "我", now))
-    with act() as now:  # a worker enters the author's answer at the counter
+    with begin_write() as now:  # a worker enters the author's answer at the counter
         actions.answer(story.as_("worker1"), question, proposal, "四张够坐。", now)
     answered = queries.of_proposal(proposal.id, None)[0]
     assert answered.answer is not None
@@ -128,7 +128,7 @@ def test_a_deadline_is_reminded_of_then_disclosed_once_and_a_late_answer_says_so
     assert "谁来管" not in (part.body or b"").decode()
     assert told(officer, notifications.ANSWER_LATE) == 1
     assert desk_queries.ANSWER_LATE in [i.what for i in desk_queries.desk(story.as_("officer"), story.now)]
-    with act() as now:
+    with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     assert queries.of_proposal(proposal.id, None)[0].late(story.now) == 2
 
@@ -136,7 +136,7 @@ def test_a_deadline_is_reminded_of_then_disclosed_once_and_a_late_answer_says_so
 def test_an_answered_question_is_never_called_late(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)
-    with act() as now:
+    with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     until(story, question.due_at + timedelta(days=1))
     assert overdue() == []
@@ -149,7 +149,7 @@ def test_the_counter_takes_questions_whatever_was_said_before(story: Story) -> N
     for _ in range(story.cycle.pack.said_per_hour):
         asked(story, proposal)
     refused("too_many_said", lambda now: actions.ask(story.as_("resident05"), proposal, "worker", "?", now))
-    with act() as now:
+    with begin_write() as now:
         row = actions.ask(story.as_("worker1"), proposal, "officer", "还有一问", now, entry=entry)
     assert row.author_id == story.as_("resident05").id
 
@@ -158,7 +158,7 @@ def test_the_counter_takes_questions_whatever_was_said_before(story: Story) -> N
 def test_the_database_itself_guards_questions(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)
-    with act() as now:
+    with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     for guard, statement in {
         "question_no_update": "UPDATE question SET text = '坏'",
@@ -194,13 +194,13 @@ def test_the_list_of_what_is_not_answered(story: Story, client: Client) -> None:
 def hidden_and_shown_again(story: Story, question: Question) -> None:
     """Hidden now, and restored on appeal a day later or, if that is later, a day after its deadline."""
     words = db.session.get_one(Contribution, ("question", question.id))
-    with act() as now:
+    with begin_write() as now:
         report = review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
         review = review_queries.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "insult", "骂人。", now)
         review_actions.appeal(story.as_("resident05"), review, "没有骂人。", now)
     until(story, max(question.due_at, story.now) + timedelta(days=1))
-    with act() as now:
+    with begin_write() as now:
         review_actions.decide_appeal(story.as_(review.office), review, True, "没有骂人。", now)
     until(story, story.now)
 

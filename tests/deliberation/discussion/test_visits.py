@@ -27,7 +27,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -37,13 +37,13 @@ SOON = timedelta(days=2)
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
 
 def planned(story: Story, proposal: Proposal, who: str = "worker1") -> SiteVisit:
-    with act() as now:
+    with begin_write() as now:
         return actions.plan(story.as_(who), proposal, Plan(now + SOON, "三号楼门口", "社区工作者小李"), now)
 
 
@@ -80,20 +80,20 @@ def test_who_plans_and_who_comes(story: Story) -> None:
     assert told(author.id, notifications.VISIT_PLANNED) == 3
     refused("not_on_roll", lambda now: actions.join(story.as_("neighbour01"), visit, proposal, now))
     refused("visit_not_joined", lambda now: actions.leave(guest, visit, proposal, now))
-    with act() as now:
+    with begin_write() as now:
         actions.join(guest, visit, proposal, now)
     refused("visit_joined", lambda now: actions.join(guest, visit, proposal, now))
-    with act() as now:
+    with begin_write() as now:
         actions.leave(guest, visit, proposal, now)
-    with act() as now:
+    with begin_write() as now:
         actions.join(guest, visit, proposal, now)
-    with act() as now:
+    with begin_write() as now:
         entry = proposals.entry_of(story.as_("resident06").id, proposal.place_id)
         actions.join(story.as_("worker1"), visit, proposal, now, entry=entry)
     assert list(queries.coming(visit.id)) == [guest.id, story.as_("resident06").id]
     refused("not_visit_planner", lambda now: actions.cancel(guest, visit, proposal, "雨", now))
     refused("empty_text", lambda now: actions.cancel(author, visit, proposal, " ", now))
-    with act() as now:
+    with begin_write() as now:
         actions.cancel(author, visit, proposal, "暴雨", now)
     assert told(guest.id, notifications.VISIT_CANCELLED) == 1
     refused("visit_cancelled", lambda now: actions.join(story.as_("resident07"), visit, proposal, now))
@@ -103,7 +103,7 @@ def test_who_plans_and_who_comes(story: Story) -> None:
 def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> None:
     proposal = story.deliberating()
     visit, worker = planned(story, proposal), story.as_("worker1")
-    with act() as now:
+    with begin_write() as now:
         actions.join(story.as_("resident05"), visit, proposal, now)
     found = Found("路灯有三盏不亮。", [story.as_("resident05").id], ["街道市政科工作人员", " "])
     refused("visit_not_yet", lambda now: actions.report(worker, visit, proposal, found, now))
@@ -122,7 +122,7 @@ def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> N
     worker = story.as_("worker1")
     assert desk_queries.REPORT_LATE in [item.what for item in desk_queries.desk(worker, story.now)]
     assert desk_queries.desk(story.as_("resident05"), story.now) == []
-    with act() as now:
+    with begin_write() as now:
         actions.report(worker, visit, proposal, found, now)
     assert queries.owed_by(worker, story.now, 9) == []
     [entry] = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "visit.reported"))
@@ -140,7 +140,7 @@ def test_the_database_itself_guards_visits(story: Story) -> None:
     proposal = story.deliberating()
     visit, off = planned(story, proposal), planned(story, proposal)
     guest = story.as_("resident05").id
-    with act() as now:
+    with begin_write() as now:
         actions.join(story.as_("resident05"), visit, proposal, now)
         actions.cancel(story.as_("worker1"), off, proposal, "雨", now)
     before, after = "2026-01-01 00:00:00", "2027-01-01 00:00:00"
@@ -165,7 +165,7 @@ def test_the_database_itself_guards_visits(story: Story) -> None:
         }
     )
     story.clock.forward(SOON)
-    with act() as now:
+    with begin_write() as now:
         found = Found("好", [story.as_("resident05").id], ["某人"])
         actions.report(story.as_("worker1"), visit, proposal, found, now)
     present = "INSERT INTO site_visit_present (visit_id, number, person_id, name) VALUES "
@@ -280,7 +280,7 @@ def _sign_in(client: Client, login: str) -> None:
 def test_the_author_hears_at_once_that_a_visit_is_called_off(story: Story) -> None:
     proposal = story.deliberating()
     visit = planned(story, proposal)
-    with act() as now:
+    with begin_write() as now:
         actions.cancel(story.as_("worker1"), visit, proposal, "暴雨", now)
     query = sa.select(Letter.person_id, Letter.weight).where(Letter.msgid == notifications.VISIT_CANCELLED)
     assert db.session.execute(query).all() == [(proposal.author_id, DEADLINE)]
@@ -310,7 +310,7 @@ def test_the_report_is_asked_only_of_who_may_still_write_it(story: Story) -> Non
 
     assert owed() == [1, 1, 2]
     office = sa.select(RoleHolding).filter_by(person_id=story.as_("moderator").id, role="moderator")
-    with act() as now:
+    with begin_write() as now:
         end_role(story.as_("admin"), story.founded.place(), db.session.scalars(office).one(), now.date(), now)
     story.pass_days(2)
     assert owed() == [0, 1, 2]

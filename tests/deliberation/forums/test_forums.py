@@ -26,7 +26,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.founded import PASSWORD
 from support.statements import counted
@@ -53,7 +53,7 @@ def refused(code: str) -> Iterator[None]:
 
 def done(act_of: Any, *args: Any, **more: Any) -> Any:
     """One act."""
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now, **more)
 
 
@@ -179,7 +179,7 @@ def test_from_sign_up_to_feedback(hall: Hall) -> None:
     done(feedback_actions.feedback, hall.as_("committee"), hall.forum, answers)
     assert hall.forum.state == "answered"
     assert hall.kinds() == ["forum.called", "forum.held", "forum.feedback"]
-    with pytest.raises(Exception, match="forum_point_fixed"), act():
+    with pytest.raises(Exception, match="forum_point_fixed"), begin_write():
         db.session.execute(text("UPDATE forum_point SET why = 'x' WHERE number = 1"))
     assert not [f for check in checks.CHECKS for f in check()]
 
@@ -195,18 +195,18 @@ def test_the_database_keeps_points_and_places(hall: Hall) -> None:
         ("DELETE FROM forum_participant", "forum_participant_no_delete"),
         ("UPDATE forum_part SET name = 'x'", "forum_part_no_update"),
     ):
-        with pytest.raises(Exception, match=match), act():
+        with pytest.raises(Exception, match=match), begin_write():
             db.session.execute(text(statement))
-    with act() as now:
+    with begin_write() as now:
         actions.new_participant(forum, now, person_id=hall.as_("resident02").id)
-    with pytest.raises(Exception, match="forum_places"), act():
+    with pytest.raises(Exception, match="forum_places"), begin_write():
         db.session.execute(text("UPDATE forum_participant SET state = 'taking_part' WHERE state = 'asked'"))
     hall.begin()
     done(feedback_actions.note, hall.as_("worker1"), hall.forum, "太挤", "resident", "")
     done(actions.hold, hall.as_("worker1"), hall.forum)
-    with pytest.raises(Exception, match="forum_answered"), act():
+    with pytest.raises(Exception, match="forum_answered"), begin_write():
         db.session.execute(text("UPDATE forum SET state = 'answered'"))
-    with pytest.raises(Exception, match="forum_point_open"), act():
+    with pytest.raises(Exception, match="forum_point_open"), begin_write():
         db.session.execute(
             text(
                 "INSERT INTO forum_point (forum_id, number, text, voice, name, at, entered_by, why) "

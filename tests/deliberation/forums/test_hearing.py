@@ -27,8 +27,8 @@ from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take
-from micro_projects.web.transactions import act
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -41,7 +41,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def done(act_of: Any, *args: Any) -> Any:
-    with act() as now:
+    with begin_write() as now:
         return act_of(*args, now)
 
 
@@ -100,7 +100,7 @@ def test_a_high_risk_is_heard_before_the_ballot(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
     done(conditions.meet, officer, proposal)
-    with act() as now:
+    with begin_write() as now:
         risk_actions.assess_risk(officer, proposal, "街道平安办", conditions.risky(3, 3), now)
     assert condition_queries.unmet(proposal) == ["risk"]
     talk = called(story, proposal, "talk")  # only a hearing counts
@@ -118,8 +118,8 @@ def test_a_high_risk_is_heard_before_the_ballot(story: Story) -> None:
     row = done(risk_actions.confirm_risk, officer, proposal)
     assert row.hearing == hearing
     assert condition_queries.unmet(proposal) == []
-    with act() as now:
-        take(proposal, "ballot", by=CLOCK_ACTOR, at=now)  # the database's own guard agrees
+    with begin_write() as now:
+        transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)  # the database's own guard agrees
     assert proposals.by_id(proposal.id).state == "on_ballot"
 
 

@@ -20,7 +20,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ HERE, RUN = f"/forums/{CODE}", f"/forums/{CODE}/run"
 
 def call(founded: Founded, chosen: str) -> None:
     """A forum in ten days, for six."""
-    with act() as now:
+    with begin_write() as now:
         plan = actions.Plan(
             form="talk",
             topic="楼道堆物怎么办",
@@ -71,7 +71,7 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     assert "forum.population" in kinds()
     clock.forward(timedelta(minutes=10))
     for login in ("worker1", "moderator"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
     tick(inside)
     assert "本人答复" not in chair.open(RUN).text, "only a worker answers for somebody"
@@ -98,7 +98,7 @@ def test_the_whole_lot_is_read_before_the_act_that_replaces(
     worker.press(RUN, "公开签号，约定号码", source="当众掷骰子", due_at="2026-03-02T09:10")
     clock.forward(timedelta(minutes=10))
     for login in ("worker1", "moderator"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
     with counted() as asked:
         Visits(inside, clock).sends("contractor1", f"{HERE}/reply", 404, choice="decline")
@@ -163,7 +163,7 @@ def test_nobody_is_offered_a_place_that_is_not_there(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "affected")
-    with act() as now:
+    with begin_write() as now:
         forum, worker = queries.forum(CODE), founded.actor("worker1", now)
         people_ = [founded.actor(f"resident0{n}", now) for n in range(1, 8)]
         rows = [part_actions.sign_up(one, forum, "住在楼上", now) for one in people_]
@@ -180,7 +180,7 @@ def test_nobody_is_offered_a_place_that_is_not_there(
 def test_feedback_that_comes_second_is_told_so(inside: Flask, clock: ManualClock, founded: Founded) -> None:
     call(founded, "open")
     clock.forward(timedelta(days=10))
-    with act() as now:
+    with begin_write() as now:
         forum, worker = queries.forum(CODE), founded.actor("worker1", now)
         actions.open_forum(worker, forum, now)
         feedback_actions.note(worker, forum, "先清三号楼。", "resident", "", now)
@@ -197,7 +197,7 @@ def test_who_has_left_the_roll_gives_up_their_place(inside: Flask, founded: Foun
     first, _, _ = residents = [Person(inside, login) for login in logins]
     for resident in residents:
         resident.press(HERE, "报名")
-    with act() as now:
+    with begin_write() as now:
         for login in logins[:2]:
             entry = people.entry_of(founded.actor(login, now).id)
             roll.remove_from_roll(founded.actor("worker1", now), founded.place(), entry, "迁出", now)
@@ -223,13 +223,13 @@ def test_who_is_drawn_after_the_hour_is_asked_to_come_and_not_to_answer(
 ) -> None:
     call(founded, "lot")
     logins = {founded.actor(f"resident0{n}", clock.now()).id: f"resident0{n}" for n in range(1, 9)}
-    with act() as now:  # whoever is drawn can sign in
+    with begin_write() as now:  # whoever is drawn can sign in
         others = db.session.query(RollEntry).filter(RollEntry.person_id.not_in(logins))
         others.filter_by(removed_at=None).update({"removed_at": now, "removed_reason": "迁出"})
     Person(inside, "worker1").press(RUN, "公开签号，约定号码", source="当众掷骰子", due_at="2026-03-02T09:10")
     clock.forward(timedelta(days=10, minutes=20))
     for login in ("worker1", "moderator"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
     tick(inside)
     db.session.rollback()
@@ -251,7 +251,7 @@ def test_who_goes_and_comes_again_has_come_once(inside: Flask, clock: ManualCloc
     resident.press(resident.press(HERE, "我不参加"), "报名")
     chair.press(RUN, "到场")
     assert "已到场1人" in resident.open(HERE).text
-    with act() as now:
+    with begin_write() as now:
         actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
     assert '"came":1' in published("forum.held")[0]
 
@@ -274,13 +274,13 @@ def test_nobody_waits_to_be_confirmed_once_it_is_over(
     Person(inside, "worker1").press(RUN, "公开签号，约定号码", source="当众掷骰子", due_at="2026-03-02T09:10")
     clock.forward(timedelta(days=10))
     for login in ("worker1", "moderator"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
     tick(inside)
     chair = Person(inside, "moderator")
     chair.press(chair.press(RUN, "开始"), "到场")
     assert chair.open(HERE).text.count("等待确认") == 5
-    with act() as now:
+    with begin_write() as now:
         actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
     for page in (HERE, RUN):
         said = chair.open(page).text

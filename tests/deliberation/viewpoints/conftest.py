@@ -14,7 +14,7 @@ from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -70,7 +70,7 @@ class Talk:
 
     def open(self, days: int = 10) -> Talk:
         """The convener puts the question."""
-        with act() as now:
+        with begin_write() as now:
             period = (now, now + timedelta(days=days))
             row = actions.open_conversation(
                 self.as_("moderator"), self.founded.place(), "电动车能不能进楼道？", "", period, SEEDS, now
@@ -80,7 +80,7 @@ class Talk:
 
     def answer(self, login: str, **answers: str) -> None:
         """One resident answers: ``s1="agree"``."""
-        with act() as now:
+        with begin_write() as now:
             for name, value in answers.items():
                 actions.answer(self.as_(login), queries.conversation(self.code), int(name[1:]), value, now)
 

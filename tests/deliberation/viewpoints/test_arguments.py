@@ -23,14 +23,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.leafing import leafed
 
 pytestmark = pytest.mark.founded
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -48,7 +48,7 @@ def test_who_writes_what_and_when(story: Story) -> None:
     refused("empty_text", lambda now: write(me, p, "for", " ", now))
     refused("text_too_long", lambda now: write(me, p, "for", "好" * 141, now))
     for n in range(rules.OWN_ARGUMENTS):
-        with act() as now:
+        with begin_write() as now:
             write(me, p, "for", f"理由{n}", now)
     refused("enough_said", lambda now: write(me, p, "against", "再来", now))
     refused("said_already", lambda now: write(story.as_("resident06"), p, "against", "理由0", now))
@@ -76,7 +76,7 @@ def test_a_pause_ends_no_sentence_and_a_question_stays_one(said: str, passage: s
 def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
     p = story.deliberating()
     author, other = story.as_("resident05"), story.as_("resident06")
-    with act() as now:
+    with begin_write() as now:
         comment = comment_actions.comment(author, p, "against", "太贵了。而且楼道窄，搬东西更难。", now)
     pick = argument_actions.pick
     refused("not_yours", lambda now: pick(other, p, comment, "against", "太贵了。", now))
@@ -86,7 +86,7 @@ def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
             "passage_not_whole",
             lambda now, s=side, w=words: pick(story.as_("moderator"), p, comment, s, w, now),
         )
-    with act() as now:
+    with begin_write() as now:
         row = pick(story.as_("moderator"), p, comment, "against", "而且楼道窄，搬东西更难。", now)
     assert (row.author_id, row.picked_by) == (author.id, story.as_("moderator").id)
     assert argument_queries.pickable(p.id, None) == []
@@ -98,7 +98,7 @@ def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
 def test_the_moderator_can_take_the_first_of_many_comments(story: Story) -> None:
     p, browser = story.deliberating(), Visits(story.app, story.clock).browser("moderator")
     for n in range(31):
-        with act() as now:
+        with begin_write() as now:
             comment_actions.comment(story.as_(f"resident{10 + n % 8}"), p, "for", f"第{n}条评论", now)
     at, row = f"/proposals/{p.code}/arguments", r"<li><p>第(\d+)条评论"
     assert [int(n) for page in leafed(browser, at, row) for n in page] == list(range(31))[::-1]
@@ -110,23 +110,23 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
     """Twelve for the proposal lift their own argument; what both sides find right stands above it."""
     p = story.deliberating()
     for n, stance in ((10, "for"), (11, "for"), (12, "for"), (13, "for"), (20, "against"), (21, "against")):
-        with act() as now:
+        with begin_write() as now:
             comment_actions.comment(story.as_(f"resident{n}"), p, stance, "说", now)
     for who, text in (("resident05", "一方爱听"), ("resident06", "两方都认")):
-        with act() as now:
+        with begin_write() as now:
             argument_actions.write(story.as_(who), p, "for", text, now)
     marking = argument_actions.mark
     refused("own_argument", lambda now: marking(story.as_("resident05"), p, 1, True, now))
     refused("no_argument", lambda now: marking(story.as_("resident10"), p, 9, True, now))
     refused("not_on_roll", lambda now: marking(story.as_("neighbour01"), p, 1, True, now))
     for n in (10, 11, 12, 13):
-        with act() as now:
+        with begin_write() as now:
             marking(story.as_(f"resident{n}"), p, 1, True, now)
     for n in (20, 21):
-        with act() as now:
+        with begin_write() as now:
             marking(story.as_(f"resident{n}"), p, 1, False, now)
     for n in (10, 20, 21):
-        with act() as now:
+        with begin_write() as now:
             marking(story.as_(f"resident{n}"), p, 2, True, now)
     rows = argument_queries.ranked([p.id])
     assert [row.argument.text for row in rows] == ["两方都认", "一方爱听"]
@@ -134,7 +134,7 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
         (3, 0, "stance"),
         (4, 2, "stance"),
     ]
-    with act() as now:
+    with begin_write() as now:
         marking(story.as_("resident10"), p, 2, False, now)  # changed, not added
     assert argument_queries.ranked([p.id])[0].rank.agree == 2
     told = db.session.scalars(sa.select(JournalEntry).where(JournalEntry.act == "argument.mark")).all()
@@ -154,9 +154,9 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
 def test_the_card_is_balanced_and_stands_in_d2(story: Story) -> None:
     p = story.deliberating()
     for n in range(5):
-        with act() as now:
+        with begin_write() as now:
             argument_actions.write(story.as_(f"resident{10 + n}"), p, "for", f"赞成{n}", now)
-    with act() as now:
+    with begin_write() as now:
         argument_actions.write(story.as_("resident20"), p, "against", "反对0", now)
     sides = argument_queries.card(argument_queries.ranked([p.id]))
     assert [(s.code, len(s.shown), len(s.folded)) for s in sides] == [("for", 1, 4), ("against", 1, 0)]
@@ -172,9 +172,9 @@ def test_the_card_is_balanced_and_stands_in_d2(story: Story) -> None:
 
 def test_d2_holds_the_card(story: Story) -> None:
     p = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         argument_actions.write(story.as_("resident10"), p, "for", "老人要坐。", now)
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), p, p.estimate, now)
     story.advance(p)
     entry = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "notice.D2")).one()
@@ -187,12 +187,12 @@ def test_d2_holds_the_card(story: Story) -> None:
 
 def test_what_the_convener_takes_uses_up_nobodys_own_arguments(story: Story) -> None:
     p, author = story.deliberating(), story.as_("resident05")
-    with act() as now:
+    with begin_write() as now:
         for n in range(rules.OWN_ARGUMENTS):
             comment = comment_actions.comment(author, p, "against", f"评论{n}。", now)
             argument_actions.pick(story.as_("moderator"), p, comment, "against", f"评论{n}。", now)
     story.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         for n in range(rules.OWN_ARGUMENTS):
             argument_actions.write(author, p, "against", f"理由{n}", now)
     refused("enough_said", lambda now: argument_actions.write(author, p, "against", "再来", now))

@@ -38,14 +38,14 @@ from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -77,7 +77,7 @@ def test_who_opens_one_and_how(talk: Talk) -> None:
     refused("wrong_time", opened(start=-2))
     for seeds in (SEEDS[:2], ("同", "同", "异"), ("长" * 141, "二", "三"), [str(n) for n in range(21)]):
         refused("wrong_seeds", opened(seeds=seeds))
-    with act() as now:
+    with begin_write() as now:
         later = opened(start=1)(now)
     assert later.code == "FT-LH-V2"  # type: ignore[attr-defined]
     talk.code = "FT-LH-V2"
@@ -124,7 +124,7 @@ def test_at_the_counter(talk: Talk) -> None:
     refused("not_listed", lambda now: actions.say(worker, talk.row, "我说", now, entry=neighbour))
     refused("not_listed", lambda now: actions.say(worker, talk.row, "我说", now))
     refused("not_listed", lambda now: actions.say(talk.as_("resident02"), talk.row, "我", now, entry=entry))
-    with act() as now:
+    with begin_write() as now:
         actions.answer_for(worker, talk.row, entry, {1: "agree", 3: "pass"}, now)
         said = actions.say(worker, talk.row, "先把坏了的灯修好。", now, entry=entry)
     told = db.session.scalars(
@@ -150,7 +150,7 @@ def test_many_answers_at_once_are_counted_by_a_few_statements(talk: Talk) -> Non
         {1: "pass", 2: "agree"},
         {1: "agree", 2: "agree", 3: "pass", 4: "pass", 5: "pass", 6: "pass"},
     ):
-        with act() as now, counted() as statements:
+        with begin_write() as now, counted() as statements:
             actions.answer_for(worker, talk.row, entry, answers, now)
         asked.append(len(statements))
     counts = [(one.agree, one.disagree, one.passed) for one in queries.statements(talk.row.id)]
@@ -167,7 +167,7 @@ def test_one_s_own_statements(talk: Talk) -> None:
     refused("text_too_long", lambda now: actions.say(me, talk.row, "好" * 141, now))
     refused("said_already", lambda now: actions.say(me, talk.row, SEEDS[0], now))
     for n in range(rules.OWN_STATEMENTS):
-        with act() as now:
+        with begin_write() as now:
             actions.say(me, talk.row, f"第{n}句", now)
     refused("enough_said", lambda now: actions.say(me, talk.row, "第四句", now))
     assert calls("said", "statement", [queries.statement(talk.row.id, 9).id]).popitem()[1].author_id == me.id
@@ -187,7 +187,7 @@ def _hide(statement_id: int, talk: Talk) -> None:
     from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
 
     author = db.session.get_one(Statement, statement_id).author_id
-    with act() as now:
+    with begin_write() as now:
         review = WordsReview(
             token="t", kind="statement", said_id=statement_id, edition=1, author_id=author,
             place_id=talk.founded.place().id, path=talk.founded.place().path, opened_at=now,
@@ -263,7 +263,7 @@ def test_doctor_finds_a_counter_that_is_not_the_answers(talk: Talk, days: int, s
     talk.answer("resident02", s1="agree", s2="pass")
     talk.pass_time(days=days)
     assert (talk.row.state, list(checks.counters())) == (state, [])
-    with act():
+    with begin_write():
         db.session.execute(sa.update(Statement).where(Statement.number == 2).values(passed=0, agree=1))
         db.session.execute(sa.update(Statement).where(Statement.number == 3).values(disagree=1))
     assert sorted(text for _check, text in checks.counters()) == [
@@ -320,9 +320,9 @@ def test_many_answers_are_cut_by_many_acts_and_disclosed_after_the_last(talk: Ta
     closed = sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")
     talk.clock.forward(timedelta(days=11))
     found = jobs.find_last(Due(str(talk.row.id), talk.now))
-    with act() as now:
+    with begin_write() as now:
         closing_actions.close(CLOCK_ACTOR, talk.row, found, now)
-    with act():
+    with begin_write():
         assert closing_actions.cut_some(talk.row.id)
     # here the clock's process is lost
     assert (talk.row.state, count(StanceKept), count(Stance), count(Participant)) == ("closed", 40, 168, 21)
@@ -412,7 +412,7 @@ def test_an_answer_twice_at_once_is_one_row(talk: Talk) -> None:
 
     def press(value: str) -> None:
         try:
-            with talk.app.app_context(), act() as now:
+            with talk.app.app_context(), begin_write() as now:
                 actions.answer(talk.as_("resident01"), queries.conversation(talk.code), 1, value, now)
         except BaseException as error:
             errors.append(error)

@@ -15,7 +15,7 @@ from micro_projects.deliberation.viewpoints import actions, checks, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.models import OpinionResult
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.overtaken import carry_out, job_of
 
 pytestmark = pytest.mark.founded
@@ -43,7 +43,7 @@ def test_an_answer_of_the_last_second_is_counted(talk: Talk) -> None:
     talk.two_camps(6)
 
     def answers() -> None:
-        with act() as now:
+        with begin_write() as now:
             actions.answer(talk.as_("resident07"), talk.row, 1, "agree", now - timedelta(seconds=1))
 
     assert closed_around(talk, answers).participants == 7
@@ -53,7 +53,7 @@ def test_a_statement_hidden_meanwhile_is_not(talk: Talk) -> None:
     talk.two_camps(6)
 
     def hides() -> None:
-        with act() as now:
+        with begin_write() as now:
             words = db.session.get_one(Contribution, ("statement", queries.ids_of(talk.row.id, [1])[1]))
             report = review_actions.report(talk.as_("resident07"), words, "personal", "写了别人的事", now)
             review = db.session.get_one(WordsReview, report.review_id)

@@ -14,7 +14,7 @@ from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.viewpoints import queries
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposals
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 from support.statements import counted
@@ -232,7 +232,7 @@ def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
     talk: Talk, client: Client
 ) -> None:
     talk.answer("resident01", s1="agree", s2="agree")
-    with act() as now:
+    with begin_write() as now:
         words = db.session.get_one(Contribution, ("statement", queries.statement(talk.row.id, 2).id))
         report = review_actions.report(talk.as_("resident08"), words, "advertising", "广告", now)
         review = review_queries.by_id(report.review_id)

@@ -13,7 +13,7 @@ from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.viewpoints import actions, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -34,7 +34,7 @@ def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) 
 
 def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, client: Client) -> None:
     talk.two_camps(31)
-    with act() as now:
+    with begin_write() as now:
         for words in ("楼道要装摄像头。", "楼道要装喷淋。"):
             actions.say(talk.as_("resident02"), talk.row, words, now)
     talk.answer("resident01", s9="agree", s10="agree")

@@ -17,8 +17,8 @@ from micro_projects.disclosure.notices import actions
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.register import beside
 
 KIND = "notice_test"
@@ -59,7 +59,7 @@ class Story:
 
     def do(self, function, login: str, *args, **kwargs):
         """One act by somebody."""
-        with act() as now:
+        with begin_write() as now:
             return function(self.actor(login), *args, now, **kwargs)
 
     def begin(self) -> None:
@@ -71,15 +71,15 @@ class Story:
             "voting": (start + timedelta(days=60), None),
             "executing": (start + timedelta(days=80), None),
         }
-        with act() as now:
+        with begin_write() as now:
             self.cycle = cycles.plan(self.actor("moderator"), place, 2026, Pack(), dates, now)
-        with act() as now:
+        with begin_write() as now:
             cycles.decided(self.cycle.id, True, self.actor("moderator"), now)
-        with act() as now:
+        with begin_write() as now:
             cycles.open_cycle(self.actor("officer"), self.cycle, now)
 
     def subjects(self, n: int = 3, first: int = 1) -> list[Subject]:
-        with act():
+        with begin_write():
             made = [
                 new_subject(KIND, f"FT-LH-2026-{i:03d}", self.cycle.place_id, self.cycle.path, self.cycle.id)
                 for i in range(first, first + n)
@@ -98,13 +98,13 @@ class Story:
         return all(calendar.is_working_day(day) == (day.weekday() < 5) for day in days)
 
     def post(self, kind: str, subjects: list[Subject], **facts):
-        with act() as now:
+        with begin_write() as now:
             notice = actions.post_notice(
                 self.actor("worker1"),
                 kind,
                 self.cycle.subject,
                 subjects,
-                say("测试公示"),
+                build_message("测试公示"),
                 now,
                 facts=facts,
             )
@@ -124,7 +124,7 @@ class Story:
 
     def leaves(self, login: str) -> None:
         """All of somebody's terms end today, and it is tomorrow."""
-        with act() as now:
+        with begin_write() as now:
             theirs = update(RoleHolding).filter_by(person_id=self.actor(login).id)
             db.session.execute(theirs.values(until_on=now.astimezone(ZONE).date()))
         self.clock.forward(timedelta(days=1))

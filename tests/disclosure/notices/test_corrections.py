@@ -6,8 +6,8 @@ import pytest
 
 from micro_projects.disclosure.log import disclosing, queries
 from micro_projects.disclosure.notices import actions, correcting, page_queries
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -18,10 +18,10 @@ def said(inside, founded):
 
     def disclose(text: str, year: int, supersedes: int | None = None) -> int:
         place = founded.place()
-        with act() as now:
+        with begin_write() as now:
             return disclosing.disclose(
                 "cycle.ended",
-                say(text),
+                build_message(text),
                 place_id=place.id,
                 path=place.path,
                 at=now,
@@ -74,28 +74,28 @@ def test_the_page_leads_to_the_newest_and_shows_what_changed(said, client):
 def test_in_a_log_that_goes_on_from_another_nothing_points_at_a_wrong_entry(story):
     one = story.subjects(1)
     first = story.notice(story.post("D1", one))
-    with act() as now:
+    with begin_write() as now:
         disclosing.begin_log("QH-2", "projects.example", now)
-    with act() as now:
+    with begin_write() as now:
         second = actions.post_notice(
             story.actor("worker1"),
             "D1",
             story.cycle.subject,
             one,
-            say("更正"),
+            build_message("更正"),
             now,
             facts={},
             supersedes=first,
         )
     assert first.log_id != second.log_id
     assert queries.entry_of(second).supersedes is None
-    with act() as now:
+    with begin_write() as now:
         third = actions.post_notice(
             story.actor("worker1"),
             "D1",
             story.cycle.subject,
             one,
-            say("再更正"),
+            build_message("再更正"),
             now,
             facts={},
             supersedes=second,

@@ -29,7 +29,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -61,14 +61,14 @@ def again(story) -> Notice:
 def down(story, since: str, until: str, *, all_of_it: bool = True) -> None:
     """Pages were last served at `since`, and next at `until`."""
     story.at(since)
-    with act() as now:
+    with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, True, now)
     while not all_of_it and story.clock.now() < when(until):
         story.clock.forward(timedelta(hours=1))
-        with act() as now:
+        with begin_write() as now:
             uptime_actions.beat(CLOCK_ACTOR, False, now)
     story.at(until)
-    with act() as now:
+    with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, True, now)
 
 
@@ -156,7 +156,7 @@ def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
     d1.at(ENDS)
     d1.do(actions.confirm_letter_box, "worker1", d1.notice(d1.code))
     down_since = "2026-03-09T21:00+08:00"
-    with act():
+    with begin_write():
         db.session.add(
             Outage(starts_at=when(down_since), ends_at=None, seconds=None, cause="pages", found_at=when(ENDS))
         )
@@ -164,10 +164,10 @@ def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
     d1.tick()
     assert heard.opened == []  # it lasts
     notice = again(d1)
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         actions.release(CLOCK_ACTOR, notice, d1.things[0], now)
     assert caught.value.refusal.code == "outage_open"
-    with act() as now:
+    with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, True, now)
     d1.tick()
     assert heard.opened == []
@@ -192,7 +192,7 @@ def test_a_later_notice_and_one_let_go_are_not_touched(d1, heard):
     d1.do(actions.confirm_letter_box, "worker1", d1.notice(d1.code))
     d1.at("2026-03-10T12:00+08:00")
     d1.tick()
-    with act():
+    with begin_write():
         db.session.add(
             Outage(
                 starts_at=when("2026-03-04T09:00+08:00"),
@@ -221,7 +221,7 @@ def unhung(story):
 
 def report(story, login="worker1"):
     """The report as it is kept, and what it does to the period."""
-    with act() as now:
+    with begin_write() as now:
         notice = story.notice(story.code)
         db.session.add(
             PostingReport(
@@ -267,7 +267,7 @@ def test_no_gate_opens_before_a_notice_that_never_hung_has_run_again(unhung):
     unhung.at(ENDS)
     unhung.clock.forward(timedelta(days=20))
     notice = again(unhung)
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         actions.release(CLOCK_ACTOR, notice, unhung.things[0], now)
     assert caught.value.refusal.code == "not_hung"
 
@@ -314,12 +314,12 @@ def test_the_database_lets_a_period_only_grow_and_only_with_its_reason(d1):
         "gate_unconfirmed_at = '2026-03-10 16:00:00'",
         "gate_confirmed_at = NULL",
     ):
-        with pytest.raises(DBAPIError, match="notice_"), act():
+        with pytest.raises(DBAPIError, match="notice_"), begin_write():
             db.session.execute(text(f"UPDATE notice SET {change} WHERE code = '{d1.code}'"))
     down(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
     d1.tick()
     for statement in ("UPDATE notice_extension SET reason = 'unposted'", "DELETE FROM notice_extension"):
-        with pytest.raises(DBAPIError), act():
+        with pytest.raises(DBAPIError), begin_write():
             db.session.execute(text(statement))
 
 

@@ -20,7 +20,7 @@ from micro_projects.execution.funds.models import Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.web.i18n.messages import Sentence
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.disclosed import faults
 
@@ -118,7 +118,7 @@ def test_no_page_of_a_year_shows_a_key_or_code_of_a_machine(client: Client, insi
 @pytest.mark.founded
 def test_a_kind_that_no_room_lists_is_never_written(inside: Flask) -> None:
     top = places.place("QH")
-    with pytest.raises(LookupError), act() as now:
+    with pytest.raises(LookupError), begin_write() as now:
         disclose("project.secret", Sentence("x"), place_id=top.id, path=top.path, at=now)
     assert "project.secret" not in disclosure_kinds
 

@@ -14,7 +14,7 @@ from micro_projects.community.people.own_data.rules import KEPT
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import queries
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -33,7 +33,7 @@ def varied(works: Works) -> None:
     pages = ProjectPages(works.to_execution())
     pages.vary(2_000)
     pages.carried()
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 

@@ -15,8 +15,8 @@ from micro_projects.disclosure.log.models import Log, LogEntry, LogNode
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import checkpoint, merkle, note, tiles
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -29,15 +29,15 @@ SIGNED = 300
 def log(inside: Flask) -> Log:
     """A log of `SIGNED` signed entries, and two more that nobody signed yet."""
     row = db.session.scalars(select(Log)).one()
-    with act():
+    with begin_write():
         fill(row, SIGNED)
     sign_due(inside)
     place = places.place("QH")
     for n in range(2):
-        with act() as now:
+        with begin_write() as now:
             disclosing.disclose(
                 "cycle.ended",
-                say(f"第{n}条"),
+                build_message(f"第{n}条"),
                 place_id=place.id,
                 path=place.path,
                 at=now,

@@ -21,8 +21,8 @@ from micro_projects.kernel.lot import draw
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import migrations
 from micro_projects.server.scheduler import tick
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 from support.founded import PASSWORD
 from support.register import beside
@@ -60,10 +60,10 @@ def proof(m, entries, whole=True):
 
 def disclose(story, n):
     for i in range(n):
-        with act() as now:
+        with begin_write() as now:
             disclosing.disclose(
                 "cycle.ended",
-                say("第%(n)d条", n=i),
+                build_message("第%(n)d条", n=i),
                 place_id=story.cycle.place_id,
                 path=story.cycle.path,
                 at=now,
@@ -127,16 +127,16 @@ def test_an_entry_holds_codes_only_and_its_content_is_the_manifests_hash(story):
 )
 def test_nothing_disclosed_is_changed_by_plain_sql(story, statement):
     story.post("D1", story.subjects(1))
-    with pytest.raises(DBAPIError), act():
+    with pytest.raises(DBAPIError), begin_write():
         db.session.execute(text(statement))
 
 
 @pytest.mark.each_database
 def test_a_part_may_only_be_destroyed_whole(story):
     story.post("D1", story.subjects(1))
-    with act():
+    with begin_write():
         db.session.execute(text("UPDATE content_part SET body = NULL, salt = NULL WHERE name = 'facts'"))
-    with pytest.raises(DBAPIError), act():
+    with pytest.raises(DBAPIError), begin_write():
         db.session.execute(text("UPDATE content_part SET body = x'00', salt = x'00' WHERE name = 'facts'"))
     assert list(checks.log_findings()) == []  # everything else is provable still
 
@@ -147,7 +147,7 @@ def test_an_entry_stands_only_at_the_head(story):
     last = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc())).first()
     kept = {c.key: getattr(last, c.key) for c in LogEntry.__table__.columns}
     for index in (last.index + 1, last.index + 7):
-        with pytest.raises(DBAPIError, match="log_entry_at_head"), act():
+        with pytest.raises(DBAPIError, match="log_entry_at_head"), begin_write():
             db.session.add(LogEntry(**(kept | {"index": index})))
 
 
@@ -155,9 +155,11 @@ def test_no_act_without_its_entry_and_no_entry_without_its_act(story):
     before = len(entries())
 
     def broken():
-        with act() as now:
+        with begin_write() as now:
             path, place_id = story.cycle.path, story.cycle.place_id
-            disclosing.disclose("cycle.ended", say("没有办成"), place_id=place_id, path=path, at=now)
+            disclosing.disclose(
+                "cycle.ended", build_message("没有办成"), place_id=place_id, path=path, at=now
+            )
             raise RuntimeError
 
     with pytest.raises(RuntimeError):
@@ -175,7 +177,7 @@ def test_no_act_without_its_entry_and_no_entry_without_its_act(story):
 
 @pytest.fixture
 def lot(story):
-    with act() as now:
+    with begin_write() as now:
         made = lots.prepare(
             story.actor("worker1"),
             "notice_test",
@@ -197,7 +199,7 @@ def refused(code, function, *args):
 
 
 def test_the_number_is_not_entered_before_it_can_be_known(story):
-    with act() as now:
+    with begin_write() as now:
         due = now + timedelta(hours=1)
         made = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, [1, 2], "骰子", due, now
@@ -208,7 +210,7 @@ def test_the_number_is_not_entered_before_it_can_be_known(story):
 
 
 def test_a_lot_over_nobody_is_refused(story):
-    with pytest.raises(Refused, match="nobody_to_draw"), act() as now:
+    with pytest.raises(Refused, match="nobody_to_draw"), begin_write() as now:
         lots.prepare(story.actor("worker1"), "notice_test", story.cycle.subject, [], "骰子", now, now)
 
 
@@ -250,7 +252,7 @@ def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
 
 @pytest.mark.each_database
 def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
-    with act() as now:
+    with begin_write() as now:
         members = list(range(1, 3001))
         made = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, members, "骰子", now, now
@@ -260,14 +262,14 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
     assert [before[population.waiting_code(made.id, one)] for one in (1, 10, 3000)] == [1, 10, 3000]
     assert population.waiting_code(made.id, 3001) is None
     for statement in ("UPDATE lot_population SET places = ''", "DELETE FROM lot_population"):
-        with pytest.raises(DBAPIError, match="refused"), act():
+        with pytest.raises(DBAPIError, match="refused"), begin_write():
             db.session.execute(text(statement))
     assert story.do(lots.enter_number, "worker1", made, "0305") is False
     assert story.do(lots.enter_number, "moderator", made, "0305") is True
     refused("already_drawn", story.do, lots.enter_number, "affairs", made, "0305")
     (due,) = drawing.JOB.due(story.clock.now())
     ahead = drawing.JOB.ahead(due)
-    with act() as now:
+    with begin_write() as now:
         drawing.JOB.run(due, now, ahead)  # and then the process died
     page = client.get(f"/lots/{made.code}").text
     assert "正在排顺序" in page
@@ -292,7 +294,7 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
 
 
 def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, client):
-    with act() as now:
+    with begin_write() as now:
         made = lots.prepare(
             story.actor("worker1"), "tie2", story.cycle.subject, range(1, 251), "骰子", now, now
         )
@@ -325,14 +327,14 @@ def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, cli
 def test_a_drawn_lot_is_not_touched_again(story, lot, statement):
     story.do(lots.enter_number, "worker1", lot, "305")
     story.do(lots.enter_number, "moderator", lot, "305")
-    with pytest.raises(DBAPIError), act():
+    with pytest.raises(DBAPIError), begin_write():
         db.session.execute(text(statement))
 
 
 def test_the_lots_page_takes_the_number_and_redraws(story, client):
     from support.founded import PASSWORD
 
-    with act() as now:
+    with begin_write() as now:
         made = lots.prepare(story.actor("worker1"), "tie2", story.cycle.subject, [1, 2, 3], "骰子", now, now)
     url = f"/lots/{made.code}"
     assert "等公开号码产生后抽签" in client.get(url).get_data(as_text=True)
@@ -348,7 +350,7 @@ def test_the_lots_page_takes_the_number_and_redraws(story, client):
 
 
 def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
-    with act() as now:
+    with begin_write() as now:
         made = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, range(1, 1202), "骰子", now, now
         )
@@ -361,7 +363,7 @@ def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
 
 
 def test_of_many_lots_of_one_number_the_clock_draws_those_that_nobody_could_wait_for(story):
-    with act() as now:
+    with begin_write() as now:
         made = [
             lots.prepare(
                 story.actor("worker1"), "notice_test", story.cycle.subject, [1, 2, n], "骰子", now, now

@@ -37,8 +37,8 @@ from micro_projects.kernel.clock import ManualClock, clock_from
 from micro_projects.kernel.tlog import cosignature, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.ops import backup
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 from support.crowd import PATIENCE
 from support.databases import Databases
@@ -85,10 +85,10 @@ def run(environment: dict[str, str]) -> Any:
 def grow(app: Flask, count: int = 1) -> None:
     place = places.place("QH")
     for n in range(count):
-        with act() as now:
+        with begin_write() as now:
             disclosing.disclose(
                 "cycle.ended",
-                say(f"第{n}条"),
+                build_message(f"第{n}条"),
                 place_id=place.id,
                 path=place.path,
                 at=now,
@@ -280,15 +280,15 @@ def test_a_head_that_nobody_signed_does_not_make_the_memory_old(
     """A row written past the program: with the note of another head, or one that no key of the log signed."""
     last, memory = head().note, log_keys.kept(folder, "QH")
     place = places.place("QH")
-    with act() as now:
+    with begin_write() as now:
         facts = {"cycle": "FT-LH-2026", "year": 2026}
         disclosing.disclose(
-            "cycle.ended", say("一条"), place_id=place.id, path=place.path, at=now, facts=facts
+            "cycle.ended", build_message("一条"), place_id=place.id, path=place.path, at=now, facts=facts
         )
     newest = log_queries.head()
     said = Checkpoint(newest.origin, newest.size, extended(newest, None))
     signed = last if copied else note.sign(said.text(), [note.Signer(newest.origin, SEED)])
-    with act() as now:
+    with begin_write() as now:
         db.session.add(
             LogCheckpoint(log_id=newest.id, size=said.size, root=said.root, note=signed, signed_at=now)
         )
@@ -572,10 +572,10 @@ def test_the_signer_runs_alone_and_ends_when_told(
     from support.serving import COMMAND
 
     place = places.place("QH")
-    with act() as now:
+    with begin_write() as now:
         disclosing.disclose(
             "cycle.ended",
-            say("又一条"),
+            build_message("又一条"),
             place_id=place.id,
             path=place.path,
             at=now,

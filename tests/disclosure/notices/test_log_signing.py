@@ -27,8 +27,8 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
@@ -37,10 +37,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database
 def disclose(count: int = 1) -> None:
     place = places.place("QH")
     for n in range(count):
-        with act() as now:
+        with begin_write() as now:
             disclosing.disclose(
                 "cycle.ended",
-                say(f"第{n}条"),
+                build_message(f"第{n}条"),
                 place_id=place.id,
                 path=place.path,
                 at=now,
@@ -116,7 +116,7 @@ def test_a_grown_log_is_signed_once_and_remembered(
 
 
 def test_an_empty_log_has_no_head(inside: Flask) -> None:
-    with act() as now:
+    with begin_write() as now:
         disclosing.begin_log("QH-9", "127.0.0.1", now)
     assert sign_due(inside) == 0
     assert alarms() == []
@@ -141,7 +141,7 @@ def test_another_log_is_not_begun_behind_the_signers_back(
 ) -> None:
     """Who may write to the database leaves the log that was signed, and goes on in one of their own."""
     head, place, origin = signed[-1], places.place("QH"), log().origin
-    with act() as now:
+    with begin_write() as now:
         begun = disclosing.begin_log("QH-2", "127.0.0.1", now)
         right = {
             "predecessor": "QH",
@@ -158,7 +158,7 @@ def test_another_log_is_not_begun_behind_the_signers_back(
         if told is not None:
             disclosing.disclose(
                 "log.begun",
-                say("新的日志开始了。"),
+                build_message("新的日志开始了。"),
                 place_id=place.id,
                 path=place.path,
                 at=now,

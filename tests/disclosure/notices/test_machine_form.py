@@ -9,10 +9,10 @@ import pytest
 
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.facts import own_parts
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log import disclosing, machine_form
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.work import called
 
 FACTS = {"cycle": "FT-LH-2026", "silent": False, "text": ""}
@@ -20,11 +20,11 @@ PHOTO = b"\xff\xd8 not really a picture"
 
 
 def _disclose(founded, n: int, **more) -> int:
-    with act() as now:
+    with begin_write() as now:
         place: Place = founded.place()
         entry = disclosing.disclose(
             "deliberation.agenda_opinion",
-            say(f"第{n}句话"),
+            build_message(f"第{n}句话"),
             place_id=place.id,
             path=place.path,
             at=now,
@@ -93,7 +93,7 @@ def test_nothing_beyond_the_end(index, client):
 
 @pytest.mark.founded
 def test_names_and_own_words_are_parts_of_their_own(inside, founded, client):
-    index = _disclose(founded, 1, facts=FACTS | {"text": said("路灯坏了")})
+    index = _disclose(founded, 1, facts=FACTS | {"text": mark_user_text("路灯坏了")})
     form = json.loads(client.get(f"/disclosures/QH/{index}.json").data)
     _whole(form, None)
     assert json.loads(form["parts"]["facts"]["text"]) == FACTS | {"text": {"part": "said-1"}}
@@ -103,8 +103,8 @@ def test_names_and_own_words_are_parts_of_their_own(inside, founded, client):
 
 def test_taken_apart_and_put_together():
     whole = {
-        "paid": {"by": person("张三"), "fen": 3},
-        "comments": [{"text": said("路灯坏了")}, {"text": said("")}],
+        "paid": {"by": mark_person_name("张三"), "fen": 3},
+        "comments": [{"text": mark_user_text("路灯坏了")}, {"text": mark_user_text("")}],
     }
     facts, parts = own_parts.take_apart(whole)
     assert facts == {

@@ -26,7 +26,7 @@ from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.founded import PASSWORD
 from support.overtaken import overtaken
@@ -127,7 +127,7 @@ def test_the_database_refuses_what_came_too_late(d1):
     made = file(d1)
     late = datetime.fromisoformat(OVER)
     twin = twin_of(made, code="X", number=9, received_at=late, entered_at=late, person_id=2)
-    with pytest.raises(DBAPIError, match="objection_in_time"), act():
+    with pytest.raises(DBAPIError, match="objection_in_time"), begin_write():
         db.session.add(twin)
 
 
@@ -142,7 +142,7 @@ def twin_of(made, **changed):
 @pytest.mark.parametrize("about", [0, None])
 def test_the_database_holds_one_open_objection_per_person_and_thing(d1, about):
     twin = twin_of(file(d1, about=about), code="X", number=9)
-    with pytest.raises(DBAPIError, match=r"(?i)unique"), act():
+    with pytest.raises(DBAPIError, match=r"(?i)unique"), begin_write():
         db.session.add(twin)
 
 
@@ -237,17 +237,17 @@ def test_a_timely_letter_found_after_the_gate_opened_holds_again(d1, heard):
     d1.at(THIRD_NOON)
     d1.tick()
     assert len(heard.opened) == 3
-    with act() as now:
+    with begin_write() as now:
         actions.require_gate(d1.things[0], "D1", now)
     made = enter(d1, date(2026, 3, 9))
-    with act() as now:
+    with begin_write() as now:
         refused("held", actions.require_gate, d1.things[0], "D1", now)
         actions.require_gate(d1.things[1], "D1", now)
     one = decided(d1, made, "rejected")
-    with act() as now:
+    with begin_write() as now:
         refused("held", actions.require_gate, d1.things[0], "D1", now)  # the appeal's time runs
     d1.do(objections.accept, "worker1", one)
-    with act() as now:
+    with begin_write() as now:
         actions.require_gate(d1.things[0], "D1", now)
 
 
@@ -255,8 +255,10 @@ def test_no_letter_once_everything_it_bears_on_has_gone_on(d1):
     d1.at(THIRD_NOON)
     d1.tick()
     d1.clock.forward(SECOND)
-    with act() as now:
-        journal.write(CLOCK_ACTOR, "notice_test.go", d1.things[0], now, **{"from": "here", "to": "there"})
+    with begin_write() as now:
+        journal.write_audit_entry(
+            CLOCK_ACTOR, "notice_test.go", d1.things[0], now, **{"from": "here", "to": "there"}
+        )
     refused("moved_on", enter, d1, date(2026, 3, 9))
     assert enter(d1, date(2026, 3, 9), about=1).state == "received"
     assert enter(d1, date(2026, 3, 9), about=None).state == "received"
@@ -270,7 +272,7 @@ def test_a_gate_opens_at_noon_after_the_letter_box_is_confirmed(d1, heard):
     d1.at("2026-03-10T11:59:59+08:00")
     d1.tick()
     assert heard.opened == []
-    with act() as now:
+    with begin_write() as now:
         refused("notice_running", actions.require_gate, d1.things[0], "D1", now)
     d1.at(NOON)
     d1.tick()
@@ -296,7 +298,7 @@ def test_one_subjects_objection_holds_that_one_only(d1, heard):
     d1.at(NOON)
     d1.tick()
     assert {i for i, _ in heard.opened} == {d1.things[0].id, d1.things[2].id}
-    with act() as now:
+    with begin_write() as now:
         refused("held", actions.require_gate, d1.things[1], "D1", now)
 
 
@@ -307,7 +309,7 @@ def test_an_objection_to_the_procedure_holds_them_all(d1, heard):
     d1.tick()
     assert heard.opened == []
     for thing in d1.things:
-        with act() as now:
+        with begin_write() as now:
             refused("held", actions.require_gate, thing, "D1", now)
 
 
@@ -320,13 +322,13 @@ def test_the_last_second_and_the_release_cannot_both_win(d1, heard):
     d1.tick()
     assert d1.things[0].id not in {i for i, _ in heard.opened}
     let_go = update(NoticeSubject).where(NoticeSubject.subject_id == made.subject_id)
-    with pytest.raises(DBAPIError, match="notice_subject_held"), act() as now:
+    with pytest.raises(DBAPIError, match="notice_subject_held"), begin_write() as now:
         db.session.execute(let_go.values(released_at=now))
 
 
 def test_the_database_lets_no_gate_open_early(d1):
     let_go = update(NoticeSubject).where(NoticeSubject.subject_id == d1.things[0].id)
-    with pytest.raises(DBAPIError, match="notice_subject_early"), act() as now:
+    with pytest.raises(DBAPIError, match="notice_subject_early"), begin_write() as now:
         db.session.execute(let_go.values(released_at=now))
 
 
@@ -337,7 +339,7 @@ def test_only_the_clock_lets_a_gate_open(d1):
 
 
 def test_no_gate_without_a_notice(d1):
-    with act() as now:
+    with begin_write() as now:
         refused("no_notice", actions.require_gate, d1.things[0], "D2", now)
 
 
@@ -355,8 +357,8 @@ def test_the_box_is_confirmed_once_after_the_end_by_a_worker_of_the_place(d1):
 
 
 def take_part(story, login, thing):
-    with act() as now:
-        journal.write(story.actor(login), "notice_test.touch", thing, now)
+    with begin_write() as now:
+        journal.write_audit_entry(story.actor(login), "notice_test.touch", thing, now)
 
 
 def test_nobody_who_took_part_decides(d1):
@@ -446,7 +448,7 @@ def test_an_upheld_notice_never_opens_and_its_supplement_does(d1, heard):
     d1.at(THIRD_NOON)
     d1.tick()
     assert d1.things[0].id not in {i for i, _ in heard.opened}
-    with act() as now:
+    with begin_write() as now:
         refused("upheld", actions.require_gate, d1.things[0], "D1", now)
         actions.require_gate(d1.things[1], "D1", now)
     supplement = d1.post("D1", [d1.things[0]])
@@ -454,7 +456,7 @@ def test_an_upheld_notice_never_opens_and_its_supplement_does(d1, heard):
     d1.clock.forward(timedelta(days=20))
     d1.tick()
     assert d1.things[0].id in {i for i, _ in heard.opened}
-    with act() as now:
+    with begin_write() as now:
         assert actions.require_gate(d1.things[0], "D1", now).code == supplement
 
 
@@ -480,7 +482,7 @@ def test_a_rejection_holds_until_the_appeals_time_has_run(d1, heard):
     d1.at("2026-03-05T23:59:59+08:00")
     d1.tick()
     assert again(one).state == "rejected"
-    with act() as now:
+    with begin_write() as now:
         refused("not_due", objection_deciding.lapse, CLOCK_ACTOR, again(one), now)
     d1.at("2026-03-06T00:00+08:00")
     d1.tick()
@@ -793,7 +795,7 @@ def test_votes_and_texts_are_not_rewritten(with_panel):
         "UPDATE objection SET state = 'settled'",
         "UPDATE objection SET state = 'upheld'",
     ):
-        with pytest.raises(DBAPIError), act():
+        with pytest.raises(DBAPIError), begin_write():
             db.session.execute(text(statement))
     assert db.session.query(ObjectionVote).count() == 3
 
@@ -801,9 +803,9 @@ def test_votes_and_texts_are_not_rewritten(with_panel):
 def test_the_clock_decides_nothing(d1):
     made = file(d1)
     for step in (objection_deciding.acknowledge, objection_deciding.reveal):
-        with act() as now:
+        with begin_write() as now:
             refused("not_allowed", step, CLOCK_ACTOR, made, now)
-    with act() as now:
+    with begin_write() as now:
         refused("not_allowed", objection_deciding.decide, CLOCK_ACTOR, made, "rejected", "不", now)
         refused("not_allowed", objection_deciding.vote, CLOCK_ACTOR, made, "rejected", "不", now)
     for step in (objection_deciding.escalate, objection_deciding.lapse):

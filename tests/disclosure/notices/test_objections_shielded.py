@@ -19,7 +19,7 @@ from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.routes import addresses
 
@@ -230,7 +230,7 @@ def test_no_message_to_the_objector_says_that_they_objected(case):
 def test_an_appeal_has_its_receipt_as_private_as_the_objection(story, client, by, shielded):
     notice, objector = story.notice(story.post("D1", story.subjects(1))), story.actor("resident01").id
     said = Said(None, WORDS, shielded=shielded)
-    with act() as now:
+    with begin_write() as now:
         made = story.made = objections.enter_objection(
             story.actor("worker1"), notice, said, "", "", None, now, person_id=objector
         )
@@ -246,7 +246,7 @@ def test_an_appeal_has_its_receipt_as_private_as_the_objection(story, client, by
 def test_no_message_to_the_objector_names_the_notice_that_ends_or_lasts_longer(case):
     case.at("2026-03-08T09:00+08:00")
     case.tick()
-    with act() as now:
+    with begin_write() as now:
         notifications.extended(case.notice(case.code), "outage", now)
 
     def told(login):

@@ -18,7 +18,7 @@ from micro_projects.disclosure.objections.actions import Said
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -171,9 +171,9 @@ def test_twenty_together_take_as_many_questions_as_two(d1):
     def asked(made):
         by = d1.actor(handler(d1, made[0]))
         with counted() as statements:
-            with act() as now:
+            with begin_write() as now:
                 deciding.acknowledge_together(by, made, now)
-            with act() as now:
+            with begin_write() as now:
                 deciding.decide_together(by, made, "rejected", "没有根据。", now)
         assert {(one.state, one.outcome) for one in made} == {("rejected", "rejected")}
         own = (
@@ -194,7 +194,7 @@ def test_twenty_together_take_as_many_questions_as_two(d1):
 def test_who_answers_together_reads_why_it_was_appealed(d1, client):
     made = file(d1, affected="就住在楼上")
     first = d1.actor(handler(d1, made))
-    with act() as now:
+    with begin_write() as now:
         deciding.acknowledge_together(first, [made], now)
         deciding.decide_together(first, [made], "rejected", "没有根据。", now)
     d1.do(objections.appeal, "resident01", made, "签名表上没有三号楼")

@@ -45,7 +45,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import STEPPED
 from micro_projects.proposals.versions import rerun_actions
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.voting import Story as Voting
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -61,15 +61,15 @@ def newest(subject: Subject, kind: str) -> Notice:
 
 def uphold(actor: Callable[[str], object], subject: Subject, kind: str, outcome: str) -> Objection:
     """Filed, taken up and upheld by whoever the program found; the notice it was against stays as it was."""
-    with act() as now:
+    with begin_write() as now:
         made = objection_actions.file_objection(
             actor(OBJECTOR), newest(subject, kind), Said(subject, "这里不对"), now
         )
     assert made.office == "officer", "somebody without part is there"
     login = next(n for n in ("officer", "officer2", "district") if actor(n).person_id == made.handler_id)
-    with act() as now:
+    with begin_write() as now:
         objection_deciding.acknowledge(actor(login), made, now)
-    with act() as now:
+    with begin_write() as now:
         objection_deciding.decide(actor(login), made, outcome, ANSWER, now)
     assert made.state == "upheld"
     told = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{made.code}"))
@@ -92,7 +92,7 @@ def corrected(subject: Subject, kind: str, before: Notice) -> dict:
 
 
 def gate_refuses(subject: Subject, kind: str, code: str) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         notice_actions.require_gate(subject, kind, now)
     assert caught.value.refusal.code == code
 
@@ -157,7 +157,7 @@ def test_two_of_fact_upheld_one_after_the_other_do_not_correct_the_same_twice(pr
     before = newest(proposal.ref, "D1")
     made = []
     for who in ("resident25", "resident26"):
-        with act() as now:
+        with begin_write() as now:
             said = Said(proposal.ref, "这里不对")
             made.append(objection_actions.file_objection(proposing.as_(who), before, said, now))
     codes = [one.code for one in made]
@@ -171,7 +171,7 @@ def test_two_of_fact_upheld_one_after_the_other_do_not_correct_the_same_twice(pr
 
 
 def object_twice_before_a_new_log(actor: Callable[[str], object], subject: Subject, kind: str) -> list[str]:
-    with act() as now:
+    with begin_write() as now:
         notice, said = newest(subject, kind), Said(subject, "这里不对")
         made = [
             objection_actions.file_objection(actor(who), notice, said, now).code
@@ -200,14 +200,14 @@ def test_an_award_corrected_in_the_next_log_still_falls_to_an_objection_to_its_f
 def test_an_award_corrected_again_in_the_next_log_is_still_what_its_first_correction_tells_of(works):
     """So an objection to that one still bears on the award."""
     subject = on_e1(works)
-    with act() as now:
+    with begin_write() as now:
         first, said = newest(subject, "E1"), Said(subject, "这里不对")
         made = [
             objection_actions.file_objection(works.as_(f"resident{n}"), first, said, now) for n in (25, 26)
         ]
     decide(works, made[0], "fact")
     second = newest(subject, "E1")
-    with act() as now:
+    with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
     works.clock.forward(timedelta(minutes=1))
     decide(works, made[1], "fact", OTHER)
@@ -226,9 +226,9 @@ def decide_by_whoever_may(story: Proposing, code: str, answer: str) -> None:
         one = objection_queries.find(code).objection
         login = next((n for n in OFFICERS if story.as_(n).person_id == one.handler_id), None)
         if login and story.as_(login).id not in objection_handling.barred(one, [story.as_(login).id]):
-            with act() as now:
+            with begin_write() as now:
                 objection_deciding.acknowledge(story.as_(login), one, now)
-            with act() as now:
+            with begin_write() as now:
                 objection_deciding.decide(story.as_(login), one, "fact", answer, now)
             return
         story.pass_days(1)
@@ -260,7 +260,7 @@ def test_d1_and_d2_substance_want_another_version_and_everything_anew(proposing,
     assert proposals.by_id(proposal.id).state == ("screened_in" if kind == "D1" else "deliberating")
     assert proposals.rerun_pending(proposal.id)
     better = replace(TEXT, wish="装两张座椅，靠墙放。", estimate=Money.yuan(9_000))
-    with act() as now:
+    with begin_write() as now:
         text_actions.amend(proposing.as_("resident01"), proposals.by_id(proposal.id), better, now)
     one = proposals.by_id(proposal.id)
     assert (one.version, proposals.rerun_pending(one.id)) == (2, False)
@@ -351,13 +351,13 @@ def on_e3(works: Works) -> Subject:
 
 def on_e6(works: Works) -> Subject:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         words = (Money.yuan(1_700), 0, True, "加一张")
         one = projects.milestone(works.project.id, 2)
         variation_actions.propose_variation(works.as_("worker1"), works.project, one, *words, now)
-    with act() as now:
+    with begin_write() as now:
         variation_actions.variation_decided(works.project, True, works.as_("moderator"), now)
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     return works.project.ref
 
@@ -409,9 +409,9 @@ def test_e3_procedure_is_accepted_again(works):
 
 def decide(works: Works, made: Objection, outcome: str, answer: str = ANSWER) -> None:
     login = next(n for n in ("officer", "officer2", "district") if works.as_(n).person_id == made.handler_id)
-    with act() as now:
+    with begin_write() as now:
         objection_deciding.acknowledge(works.as_(login), made, now)
-    with act() as now:
+    with begin_write() as now:
         objection_deciding.decide(works.as_(login), made, outcome, answer, now)
 
 
@@ -427,7 +427,7 @@ def test_e6_is_void_and_costs_nothing(works, outcome):
 
 def test_rejected_changes_nothing_and_the_gate_opens_after_the_time_to_appeal(works):
     subject = on_e3(works)
-    with act() as now:
+    with begin_write() as now:
         made = objection_actions.file_objection(
             works.as_(OBJECTOR), newest(subject, "E3"), Said(subject, "不对"), now
         )

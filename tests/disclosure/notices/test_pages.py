@@ -18,7 +18,7 @@ from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle as tree
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -150,7 +150,7 @@ def objection_queries_subject(notice_id, n):
 
 
 def prepared(story):
-    with act() as now:
+    with begin_write() as now:
         return lots.prepare(
             story.actor("worker1"), "tie", story.cycle.subject, [1, 2, 3, 4, 5], "骰子", now, now
         )
@@ -307,15 +307,15 @@ def test_a_correction_points_both_ways(story, client):
     one = story.subjects(1)
     first = story.post("D1", one)
     from micro_projects.disclosure.notices import actions
-    from micro_projects.web.i18n.messages import say
+    from micro_projects.web.i18n.messages import build_message
 
-    with act() as now:
+    with begin_write() as now:
         second = actions.post_notice(
             story.actor("worker1"),
             "D1",
             story.cycle.subject,
             one,
-            say("更正"),
+            build_message("更正"),
             now,
             facts={},
             supersedes=story.notice(first),
@@ -333,7 +333,7 @@ def test_a_correction_points_both_ways(story, client):
 def test_what_was_withheld_is_said_and_never_breaks_a_page(story, client):
     code = story.post("D1", story.subjects(1), **FACTS)
     entry = story.notice(code)
-    with act():
+    with begin_write():
         db.session.execute(
             db.text('UPDATE content_part SET body = NULL, salt = NULL WHERE "index" = :i'),
             {"i": entry.log_index},

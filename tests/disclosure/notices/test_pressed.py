@@ -8,14 +8,14 @@ from sqlalchemy import select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.demo.visitor import Stuck, Visitor
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.extensions import db
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.walker import Walker
 
@@ -42,14 +42,14 @@ def done(prefix: str) -> list[str]:
 def named(inside, founded) -> str:
     """The address of a disclosure that names 张三."""
     place = founded.place()
-    with act() as now:
+    with begin_write() as now:
         entry = disclosing.disclose(
             "deliberation.agenda_opinion",
-            say("经办人%(who)s收到一封信。", who="张三"),
+            build_message("经办人%(who)s收到一封信。", who="张三"),
             place_id=place.id,
             path=place.path,
             at=now,
-            facts={"cycle": "FT-LH-2026", "silent": False, "text": person("张三")},
+            facts={"cycle": "FT-LH-2026", "silent": False, "text": mark_person_name("张三")},
         )
         return f"/disclosures/QH/{entry.index}"
 
@@ -139,8 +139,8 @@ def test_an_objection_is_withdrawn_once_and_who_waited_for_it_is_told(objected, 
 
 def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
     here, objector = objected.here, as_("resident01")
-    with act() as now:
-        journal.write(objected.actor("district"), "notice_test.touch", objected.thing, now)
+    with begin_write() as now:
+        journal.write_audit_entry(objected.actor("district"), "notice_test.touch", objected.thing, now)
     for _level in range(2):
         officer = handler(objected, as_)
         officer.submit(here, "/acknowledge")

@@ -25,7 +25,7 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.web import preview
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.preview import BACK, SEEN, WouldPublish, digest_of
 from support.founded import PASSWORD
 
@@ -201,7 +201,15 @@ def test_an_act_that_publishes_nothing_is_simply_done(app):
 def test_lots_are_not_drawn_for_the_page(app, clock):
     def told(codes):
         return WouldPublish(
-            "lot.prepared", say(N_("抽签")), {"codes": codes}, {}, "FT-LH", "x:1", None, None, clock.now()
+            "lot.prepared",
+            build_message(N_("抽签")),
+            {"codes": codes},
+            {},
+            "FT-LH",
+            "x:1",
+            None,
+            None,
+            clock.now(),
         )
 
     assert digest_of((told(["a"]),)) == digest_of((told(["b"]),))
@@ -211,7 +219,7 @@ def test_the_digest_covers_everything_that_is_published(clock):
     at = clock.now()
     base = {
         "kind": "a.b",
-        "sentence": say("甲"),
+        "sentence": build_message("甲"),
         "facts": {"x": 1, "at": at.isoformat()},
         "attachments": {"text": ("text/plain", b"1")},
         "place": "P",
@@ -222,7 +230,7 @@ def test_the_digest_covers_everything_that_is_published(clock):
     }
     changed = {
         "kind": "a.c",
-        "sentence": say("乙"),
+        "sentence": build_message("乙"),
         "facts": {"x": 2, "at": at.isoformat()},
         "attachments": {"text": ("text/plain", b"2")},
         "place": "Q",
@@ -252,7 +260,9 @@ def test_who_posts_a_notice_hears_first_that_the_holidays_are_missing(story, day
     things, by = story.subjects(1), story.actor("worker1")
     with story.app.test_request_context(method="POST"):
         with pytest.raises(preview.Unseen) as unseen, preview.publish() as now:
-            actions.post_notice(by, "D1", story.cycle.subject, things, say("测试公示"), now, facts={})
+            actions.post_notice(
+                by, "D1", story.cycle.subject, things, build_message("测试公示"), now, facts={}
+            )
         page = previewing.page(unseen.value.would, False, [])
     assert ("请先让区里的管理员导入" in page) == warned
     assert "请先让区里的管理员导入" not in page.partition('class="preview"')[2]

@@ -21,7 +21,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure import checks
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
@@ -36,8 +36,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import backup
 from micro_projects.server import supervisor
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 from support.disclosed import faults
 
@@ -51,14 +51,14 @@ class Story:
     def __init__(self, app, founded, clock) -> None:
         self.app, self.founded, self.clock = app, founded, clock
         place = founded.place()
-        with act() as now:
+        with begin_write() as now:
             entry = disclosing.disclose(
                 "deliberation.agenda_opinion",
-                say("经办人%(who)s收到一封信。", who="张三"),
+                build_message("经办人%(who)s收到一封信。", who="张三"),
                 place_id=place.id,
                 path=place.path,
                 at=now,
-                facts={"cycle": "FT-LH-2026", "silent": False, "text": person("张三")},
+                facts={"cycle": "FT-LH-2026", "silent": False, "text": mark_person_name("张三")},
             )
             self.index, self.log_id = entry.index, entry.log_id
         self.entry, self.log = queries.entry("QH", self.index)
@@ -67,13 +67,13 @@ class Story:
         return self.founded.actor(login, self.clock.now())
 
     def ask(self, *names: str, login: str = "officer", ground: str = "personal", reference: str = LAW) -> str:
-        with act() as now:
+        with begin_write() as now:
             return actions.request(
                 self.by(login), self.entry, self.log, names or ("person-1",), ground, reference, now
             ).code
 
     def confirm(self, code: str, login: str = "district") -> None:
-        with act() as now:
+        with begin_write() as now:
             row = queries.case(code).redaction
             actions.confirm(self.by(login), row, self.log, now)
 
@@ -232,10 +232,10 @@ class _Forked(Exception):  # noqa: N818 - how far it came
 def test_the_sheets_go_with_what_they_show_and_come_back_with_it(story, client):
     """Given out no more while a part is sealed; there again after an upheld appeal; destroyed with the part."""
     place = story.founded.place()
-    with act() as now:
+    with begin_write() as now:
         cycle = cycles.plan(story.by("moderator"), place, 2026, Pack(), dates(now), now)
         cycles.decided(cycle.id, True, story.by("moderator"), now)
-    with act() as now:
+    with begin_write() as now:
         cycles.open_cycle(story.by("officer"), cycle, now)
     signing.sign_due(story.app)
     sheets.make_due(story.app)
@@ -249,9 +249,9 @@ def test_the_sheets_go_with_what_they_show_and_come_back_with_it(story, client):
     story.confirm(code)
     assert client.get(address).status_code == 410
     assert address not in client.get(f"/notices/{notice.code}").text
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("resident01"), story.row(code), "规则应当公开。", now)
-    with act() as now:
+    with begin_write() as now:
         actions.decide_appeal(story.by("officer2"), queries.case(code).redaction, True, now)
     assert client.get(address).data == before.data
     code = story.ask("facts")
@@ -298,13 +298,13 @@ def test_appeal_upheld_brings_it_back_as_it_was(story, client):
     before = _form(client, story.index)
     code = story.ask("person-1", "text")
     story.confirm(code)
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("resident01"), story.row(code), "他是经办人，应当公开。", now)
     for login in ("officer", "district"):
-        with pytest.raises(Refused) as refused, act() as now:
+        with pytest.raises(Refused) as refused, begin_write() as now:
             actions.decide_appeal(story.by(login), story.row(code), True, now)
         assert refused.value.refusal.code == "redaction_took_part"
-    with act() as now:
+    with begin_write() as now:
         actions.decide_appeal(story.by("officer2"), queries.case(code).redaction, True, now)
     assert _form(client, story.index) == before
     assert "经办人张三收到一封信" in client.get(f"/disclosures/QH/{story.index}").text
@@ -314,7 +314,7 @@ def test_appeal_upheld_brings_it_back_as_it_was(story, client):
 def test_what_was_restored_and_withheld_anew_is_destroyed_under_both_seals(story):
     first = story.ask("person-1", "text")
     story.confirm(first)
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("resident01"), story.row(first), "应当公开。", now)
         actions.decide_appeal(story.by("officer2"), queries.case(first).redaction, True, now)
     second = story.ask("person-1", "text", ground="court")
@@ -329,10 +329,10 @@ def test_what_was_restored_and_withheld_anew_is_destroyed_under_both_seals(story
 def test_nobody_decides_an_appeal_of_their_own(story):
     code = story.ask()
     story.confirm(code)
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("officer2"), story.row(code), "应当公开。", now)
     for step in (lambda by, row, at: actions.decide_appeal(by, row, True, at), actions.reveal):
-        with pytest.raises(Refused) as refused, act() as now:
+        with pytest.raises(Refused) as refused, begin_write() as now:
             step(story.by("officer2"), story.row(code), now)
         assert refused.value.refusal.code == "redaction_took_part"
     assert story.row(code).state == "hidden"
@@ -349,7 +349,7 @@ def test_destroyed_when_the_time_for_appeals_is_over(story, client):
     row = story.row(code)
     assert row.state == "destroyed"
     assert [(part.salt, part.body) for part in queries.parts(row.id)] == [(None, None)]
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         actions.appeal(story.by("resident01"), queries.case(code).redaction, "为什么", now)
     assert refused.value.refusal.code == "appeal_over"
     assert story.findings() == []
@@ -358,14 +358,14 @@ def test_destroyed_when_the_time_for_appeals_is_over(story, client):
 def test_nothing_of_it_stays_in_the_databases_file(story):
     """Neither the part nor its sentence, once the clock has destroyed them and what was written is in its place."""
     rare, place = "莫须有先生住在第九百七十三号", story.founded.place()
-    with act() as now:
+    with begin_write() as now:
         entry = disclosing.disclose(
             "deliberation.agenda_opinion",
-            say("来信说：%(said)s。", said=rare),
+            build_message("来信说：%(said)s。", said=rare),
             place_id=place.id,
             path=place.path,
             at=now,
-            facts={"cycle": "FT-LH-2026", "silent": False, "text": person(rare)},
+            facts={"cycle": "FT-LH-2026", "silent": False, "text": mark_person_name(rare)},
         )
     story.entry, story.log = queries.entry("QH", entry.index)
     assert _in_file(story, rare)
@@ -391,12 +391,12 @@ def _in_file(story, words: str) -> bool:
 def test_an_open_appeal_keeps_the_bytes(story):
     code = story.ask()
     story.confirm(code)
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("resident01"), queries.case(code).redaction, "应当公开。", now)
     story.clock.move_to(story.row(code).appeal_until + timedelta(days=40))
     story.tick()
     assert story.row(code).state == "hidden"
-    with act() as now:
+    with begin_write() as now:
         actions.decide_appeal(story.by("officer2"), queries.case(code).redaction, False, now)
     story.tick()
     assert story.row(code).state == "destroyed"
@@ -405,7 +405,7 @@ def test_an_open_appeal_keeps_the_bytes(story):
 def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     code = story.ask()
     story.confirm(code)
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("resident01"), queries.case(code).redaction, "应当公开。", now)
     due = redaction_overdue.due_of(queries.appeals(story.row(code).id)[0])
     assert "最迟" in client.get(f"/redactions/{code}").text
@@ -447,7 +447,7 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
     first = story.row(code).appeal_until
 
     def appeals(who: str) -> None:
-        with act() as now:
+        with begin_write() as now:
             actions.appeal(story.by(who), queries.case(code).redaction, "应当公开。", now)
 
     story.clock.move_to(first - timedelta(hours=1))
@@ -486,7 +486,7 @@ def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story):
 def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(story):
     code, visits = story.ask(), Objecting(story)
     story.confirm(code)
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("officer2"), queries.case(code).redaction, "应当公开。", now)
     assert visits.sees("admin", "/letters").count("请管理员再登记一位") == 1
     story.clock.move_to(redaction_overdue.due_of(queries.appeals(story.row(code).id)[0]))
@@ -552,6 +552,6 @@ def test_the_database_keeps_it_so(story):
 
 
 def test_doctor_finds_a_part_that_went_without_a_redaction(story):
-    with act():
+    with begin_write():
         db.session.execute(text("UPDATE content_part SET body = NULL, salt = NULL WHERE name = 'person-1'"))
     assert any("without a redaction" in what for what in story.findings())

@@ -32,7 +32,7 @@ from micro_projects.ops import backup, migrations
 from micro_projects.proposals.photos import actions as photos
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -142,8 +142,10 @@ def test_a_document_too_but_nothing_that_is_not_public_or_of_another_place(works
     kept = []
     for place, public in ((here, True), (here, False), (above, True)):
         ready = files.prepare(io.BytesIO(PDF))
-        with act() as now:
-            row = files.keep(works.as_("officer"), ready, None, place.id, place.path, ALT, now, public=public)
+        with begin_write() as now:
+            row = files.attach_file(
+                works.as_("officer"), ready, None, place.id, place.path, ALT, now, public=public
+            )
             kept.append(row.token)
     form, address = f"/disclosures/QH/{entry.index}/withhold", f"/files/{kept[0]}/document"
     for other in kept[1:]:
@@ -160,7 +162,7 @@ def test_a_document_too_but_nothing_that_is_not_public_or_of_another_place(works
 def test_a_proposals_photo_is_not_carried_on_and_is_destroyed(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, ready = story.submitted(), files.prepare(io.BytesIO(picture()))
-    with act() as now:
+    with begin_write() as now:
         photos.add_photo(story.as_("resident01"), proposal, ready, ALT, now)
     name = token()
     case = ask(pages, f"/proposals/{proposal.code}")

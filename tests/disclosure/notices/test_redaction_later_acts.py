@@ -22,7 +22,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import risk_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -57,7 +57,7 @@ def test_a_proposals_page_asks_no_more_for_each_withheld_part(inside, clock, fou
     story = Story(inside, clock, founded).begin()
     out = story.screened(False, OTHER, "resident02")
     story.pass_until(proposal := story.screened(), "deliberating")
-    with act() as now:
+    with begin_write() as now:
         risk_actions.assess_risk(story.as_("officer"), proposal, "街道平安办", conditions.risky(1, 1), now)
     own = f"/proposals/{out.code}"
     usual = asked(pages, own)
@@ -72,14 +72,14 @@ def test_a_proposals_page_asks_no_more_for_each_withheld_part(inside, clock, fou
 def test_a_risk_that_is_confirmed(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, officer = story.deliberating(), story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         risk_actions.assess_risk(officer, proposal, "街道平安办", conditions.risky(1, 1), now)
     at = f"/proposals/{proposal.code}/risk"
     case = leaves(pages, "二栋住户", [at])
     clock.forward(timedelta(minutes=1))
-    with act() as now:
+    with begin_write() as now:
         texts.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张。"), now)
-    with act() as now:
+    with begin_write() as now:
         risk_actions.confirm_risk(officer, proposal, now)
     assert (holding("二栋住户"), "二栋住户" in pages.sees("", at)) == ({}, False)
     upheld(pages, case)
@@ -89,15 +89,15 @@ def test_a_risk_that_is_confirmed(inside, clock, founded, pages: Visits) -> None
 @pytest.mark.parametrize("ends", ["project", "contract"])
 def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, ends: str) -> None:
     officer, own = works.as_("officer"), f"/projects/{works.project.code}"
-    with act() as now:
+    with begin_write() as now:
         pause_actions.suspend(officer, works.project, "下雨", works.today() + timedelta(5), now)
     whole = ends == "project"
     propose = termination_actions.propose_termination if whole else replacement_actions.propose_replacement
-    with act() as now:
+    with begin_write() as now:
         propose(officer, works.project, WHY, "contractor", now)
         termination_actions.say_its_side(works.as_("contractor1"), works.project, "我们有困难", now)
     case = leaves(pages, WHY, [own])
-    with act() as now:
+    with begin_write() as now:
         if whole:
             calls(
                 "motion_decided", "project.terminate", works.project.id, "carry", works.as_("moderator"), now
@@ -112,7 +112,7 @@ def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, 
 
 
 def test_why_work_went_on(works: Works, pages: Visits) -> None:
-    with act() as now:
+    with begin_write() as now:
         pause_actions.suspend(works.as_("officer"), works.project, "下雨", works.today() + timedelta(5), now)
         pause_actions.resume(works.as_("officer"), works.project, "老张出院了", now)
     leaves(pages, "老张出院了", [f"/projects/{works.project.code}/plan"], stays="下雨")
@@ -123,7 +123,7 @@ def put_to_council(works: Works, what: str) -> str:
     if what == "termination":
         works.put_to_terminate(WHY)
         return f"/projects/{works.project.code}"
-    with act() as now:
+    with begin_write() as now:
         words = (projects.milestone(works.project.id, 2), Money.yuan(100), 0, True, WHY)
         variation_actions.propose_variation(works.as_("worker1"), works.project, *words, now)
     return f"/projects/{works.project.code}/plan"
@@ -150,7 +150,7 @@ def test_a_motion_on_a_proposal_quotes_none_of_its_authors_sentences(
 ) -> None:
     story, council = Story(inside, clock, founded).begin(), Council(inside, clock, founded)
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     at, own = f"/sessions/{council.convene().code}", (TEXT.problem, TEXT.wish, TEXT.beneficiaries)
     for words in own:
@@ -175,7 +175,7 @@ def test_what_is_withheld_after_the_call_keeps_no_council_from_voting(works: Wor
 
 def test_a_required_topic_on_the_desk_and_in_the_next_call(inside, clock, founded, pages: Visits) -> None:
     council = Council(inside, clock, founded)
-    with act() as now:
+    with begin_write() as now:
         required = requirements.start(council.member(1), founded.place(), WHY, now)
         for n in range(2, required.needed + 1):
             requirements.sign(council.member(n), required, now)
@@ -183,7 +183,7 @@ def test_a_required_topic_on_the_desk_and_in_the_next_call(inside, clock, founde
     case = leaves(pages, WHY, ["/c/FT-LH/sessions"])
     assert WHY not in pages.sees("moderator", "/desk")
     session = council.convene("楼道照明")
-    with act() as now:
+    with begin_write() as now:
         convening.cancel(council.moderator, session, "台风", now)
     upheld(pages, case)
     assert pages.opens("moderator", "/c/FT-LH/sessions/new").form().values["topics"].strip() == "楼道照明"

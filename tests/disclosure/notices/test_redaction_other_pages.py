@@ -37,7 +37,7 @@ from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import report_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -84,7 +84,7 @@ def leaves(pages: Visits, words: str, at: Sequence[str], stays: str = "") -> str
 def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal = story.deliberating()
-    with act() as now:
+    with begin_write() as now:
         texts.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张。"), now)
     own = f"/proposals/{proposal.code}"
     at = (
@@ -104,7 +104,7 @@ def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
     leaves(pages, TEXT.wish, [f"{own}/versions/1"])
     assert "消防通道" not in pages.sees("", f"{own}/versions")
     pages.days(20)  # its bytes are destroyed
-    with act() as now:
+    with begin_write() as now:
         texts.amend(story.as_("resident01"), proposals.by_id(proposal.id), TEXT, now)
     assert [one for one in at if TEXT.problem in pages.sees("", one)] == []
 
@@ -124,7 +124,7 @@ def test_of_an_opinion_a_risk_and_a_consent_which_the_next_notice_leaves_out(
 ) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, officer = story.deliberating(), story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         given = opinions.Given("feasibility", explanation="老张家挡着路。")
         opinions.give_opinion(officer, proposal, given, now)
         opinions.give_opinion(officer, proposal, conditions.priced(proposal.estimate), now)
@@ -144,11 +144,11 @@ def test_of_an_opinion_a_risk_and_a_consent_which_the_next_notice_leaves_out(
 @pytest.mark.each_database
 def test_of_an_interest_which_the_next_declaration_leaves_out(inside, clock, founded, pages: Visits) -> None:
     council, at = Council(inside, clock, founded), ["/c/FT-LH/council/register", "/c/FT-LH/council"]
-    with act() as now:
+    with begin_write() as now:
         interest_actions.declare(council.member(1), founded.place(), "property", "和老张合住502", now)
     leaves(pages, "和老张合住502", at)
     clock.forward(timedelta(minutes=1))
-    with act() as now:
+    with begin_write() as now:
         interest_actions.declare(council.member(1), founded.place(), "property", "二栋有一间铺面", now)
     assert (holding("和老张合住502"), "二栋有一间铺面" in pages.sees("", at[0])) == ({}, True)
 
@@ -157,7 +157,7 @@ def test_of_an_interest_which_the_next_declaration_leaves_out(inside, clock, fou
 def test_of_a_session_that_was_required_or_called_off(inside, clock, founded, pages: Visits) -> None:
     council = Council(inside, clock, founded)
     session = council.convene("楼道照明")
-    with act() as now:
+    with begin_write() as now:
         convening.cancel(council.moderator, session, "老张住院了", now)
         required = requirements.start(council.member(1), founded.place(), "老张占用楼道", now)
         for n in range(2, required.needed + 1):
@@ -173,7 +173,7 @@ def test_of_minutes_and_their_corrections(inside, clock, founded, pages: Visits)
     council.open()
     council.put_off()
     council.close()
-    with act() as now:
+    with begin_write() as now:
         minutes.suggest(council.member(1), council.session, 1, "欧阳阿姨没来", now)
         minutes.decide_suggestion(council.moderator, council.session, 1, False, "老张记错了", now)
     council.draw()
@@ -193,7 +193,7 @@ def test_of_quotations_an_award_a_pause_and_an_end(inside, clock, founded, pages
     leaves(pages, "含安装", [f"{own}/procurement"], stays="报价合理")
     leaves(pages, "报价合理", [f"{own}/procurement"], stays="座椅四张")
     leaves(pages, "座椅四张", [f"{own}/procurement"])
-    with act() as now:
+    with begin_write() as now:
         pause_actions.suspend(
             works.as_("officer"), works.project, "老张阻工", works.today() + timedelta(5), now
         )
@@ -227,7 +227,7 @@ def test_of_a_supervisors_report(inside, clock, founded, pages: Visits) -> None:
     works = Watched(inside, clock, founded)
     works.begin()
     who = works.as_(works.drawn().seated()[0])
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(who, works.project, now)
         report_actions.report(who, works.project, "看了螺丝", "做得结实", "老张总不来", now)
     leaves(pages, "老张总不来", [f"/projects/{works.project.code}/oversight"], stays="做得结实")
@@ -246,7 +246,7 @@ def test_of_who_gives_money(inside, clock, founded, pages: Visits) -> None:
     works.begin()
     terms = pledges.Terms("person", "欧阳阿姨", Money.yuan(2_000), "", "协议 1 号")
     works.born()
-    with act() as now:
+    with begin_write() as now:
         pledges.agree(works.as_("worker1"), works.project.subject, terms, now)
     leaves(pages, "欧阳阿姨", [f"/projects/{works.project.code}/sources"], stays="协议 1 号")
 
@@ -268,7 +268,7 @@ def test_of_who_will_keep_it_up_which_the_hand_over_does_not_begin_with(
 ) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, officer = story.deliberating(), story.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         promises.record_promise(officer, proposal, conditions.maintainer(officer, proposal, now), now)
     assert condition_queries.maintainer(proposal.id) == "莲花物业服务中心"
     leaves(pages, "莲花物业服务中心", [f"/proposals/{proposal.code}/conditions"])
@@ -279,7 +279,7 @@ def test_of_who_will_keep_it_up_which_the_hand_over_does_not_begin_with(
 def test_of_a_wish_in_whose_place_no_firm_is_offered_a_mark(inside, clock, founded, pages: Visits) -> None:
     works = Works(inside, clock, founded).begin()
     proposal, wish = works.deliberating(), TEXT.wish[:6]
-    with act() as now:
+    with begin_write() as now:
         calls.emit("proposal_approved", "proposal", proposal, works.as_("officer"), now)
     works.code, own = proposal.code, f"/projects/{proposal.code}"
     leaves(pages, wish, [f"/proposals/{proposal.code}/conditions/consent.pdf"], stays="号楼前空地")

@@ -18,7 +18,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.supervision.oversight import hooks, rules
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.supervision.oversight.visits import actions as inspections
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
@@ -47,7 +47,7 @@ def test_of_a_finding_its_answer_and_a_supervisors_visit(inside, clock, founded,
     gone = ("老张有病，没有来", "老张下周住院", "老张住502")
     finding, who = works.drawn().found(text=gone[0]), works.as_(works.seated()[0])
     other = works.answered(works.found(text="螺丝\\松了"), "已经拧紧")
-    with act() as now:
+    with begin_write() as now:
         findings.hold_payments(who, finding, now)
         visit = inspections.record(
             who, works.project, works.today(), dict.fromkeys(rules.CHECKS, "yes"), gone[2], [], now
@@ -72,7 +72,7 @@ def test_of_a_site_visit(inside, clock, founded, pages: Visits) -> None:
     visit, at = planned(story, proposal), f"/proposals/{proposal.code}/visits"
     clock.forward(SOON)
     found = site_visits.Found("老张家堆满了东西。", [], ["王阿婆", "市政科"])
-    with act() as now:
+    with begin_write() as now:
         site_visits.report(story.as_("worker1"), visit, proposal, found, now)
     for text in (found.text, "王阿婆", visit.leader):
         assert text in pages.sees("", at)
@@ -88,15 +88,15 @@ def test_who_is_named_in_full_since_a_visit_is_not_withheld_with_another(
     story = Story(inside, clock, founded).begin()
     proposal, who = story.deliberating(), story.as_("resident30")
     visit, at = planned(story, proposal), f"/proposals/{proposal.code}/visits"
-    with act() as now:
+    with begin_write() as now:
         site_visits.join(who, visit, proposal, now)
     clock.forward(SOON)
-    with act() as now:
+    with begin_write() as now:
         found = site_visits.Found("堆满了东西。", [who.id], ["王阿婆"])
         site_visits.report(story.as_("worker1"), visit, proposal, found, now)
     masked = db.session.get_one(Person, who.id).public_name
     withhold(pages, proposal.ref, "王阿婆")
-    with act():
+    with begin_write():
         name = name_in_full(who.id)
     assert name != masked
     assert f"{name}、（已遮盖）" in pages.sees("", at)

@@ -13,7 +13,7 @@ from micro_projects.community.journal.checks import transitions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions, keeping, queries
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -142,10 +142,10 @@ def test_what_an_appeal_saved_since_the_backup_is_public_again_and_not_destroyed
 
 def test_an_appeal_that_is_open_in_the_backup_is_decided_anew_by_an_officer(story):
     code, home = upheld_since(story), story.app.extensions["settings"].common
-    with act() as now:
+    with begin_write() as now:
         actions.appeal(story.by("resident01"), queries.case(code).redaction, "应当公开。", now)
     assert keeping.carry_out(home) == 0
-    with act() as now:
+    with begin_write() as now:
         actions.decide_appeal(story.by("officer2"), queries.case(code).redaction, False, now)
     story.tick()
     assert story.row(code).state == "hidden"

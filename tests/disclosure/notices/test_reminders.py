@@ -17,7 +17,7 @@ from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections.actions import Said
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office
@@ -78,7 +78,7 @@ def test_workers_hear_of_a_sheet_on_no_board_and_of_no_other(story):
     story.tick()
     assert told(story, words.SHEET) == ["worker1", "worker2", "worker3"]
     story.code = story.post("E6", story.subjects(1, first=70))
-    with act() as now:
+    with begin_write() as now:
         row = PostingReport(
             notice_id=story.notice(story.code).id,
             by_id=story.actor("worker1").id,
@@ -153,7 +153,7 @@ def test_a_handler_who_was_moved_elsewhere_is_asked_no_more(d1, replaced):
     made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[0], "错"))
     handler, other = sorted(("officer", "officer2"), key=lambda n: d1.actor(n).id != made.handler_id)
     assert desk_lines(d1.actor(handler), d1.clock.now(), "受理异议")
-    with act() as now:
+    with begin_write() as now:
         district = places.by_id(d1.founded.district)
         elsewhere = add_place(d1.actor("admin"), district, "subdistrict", "HW", "河湾街道", "", now).code
     leaves(d1.founded, handler, "officer")

@@ -17,7 +17,7 @@ from makers import holidays
 from makers.pictures import picture
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.disclosure.checking import printed as checking
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.disclosure.notices import actions, page_queries
 from micro_projects.disclosure.periods import actions as period_actions
@@ -34,7 +34,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import NOT_ALLOWED
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.photo import photographed, read_code, rendered
 
@@ -49,7 +49,7 @@ def facts(n: int, title: str = "三号楼前坡道加装扶手和防滑条") -> 
                 "proposal": f"FT-LH-2026-{k:03d}",
                 "outcome": "screened_in" if k % 4 else "screened_out",
                 "ground": None if k % 4 else "manager_duty",
-                "reason": None if k % 4 else said("楼道粉刷属于物业服务合同约定的日常维护。"),
+                "reason": None if k % 4 else mark_user_text("楼道粉刷属于物业服务合同约定的日常维护。"),
                 "seconds": 6 + k,
                 "text": {
                     "title": f"{title}（{k}）",
@@ -175,10 +175,10 @@ def test_two_processes_at_once_and_somebody_else(story) -> None:
     print_all(story)
     notice, before = story.notice(code), stored(code)
     head = sheet_queries.newest_head(notice.log_id, notice.log_index)
-    with act() as now:
+    with begin_write() as now:
         sheet_actions.keep(CLOCK_ACTOR, notice, dict.fromkeys(FORMS, b"%PDF other"), head, now)
     assert {f: r.sha256 for f, r in stored(code).items()} == {f: r.sha256 for f, r in before.items()}
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         sheet_actions.keep(story.actor("worker1"), notice, {}, head, now)
     assert refused.value.refusal == NOT_ALLOWED
 
@@ -189,13 +189,13 @@ def test_one_notice_that_cannot_be_printed_does_not_keep_the_others_back(story) 
     broken = story.post("D1", story.subjects(1), **facts(1))
     fine = story.post("D1", story.subjects_again(1), **facts(1))
     sign_due(story.app)
-    with act():  # a notice whose cycle's pack does not know its kind any more
+    with begin_write():  # a notice whose cycle's pack does not know its kind any more
         db.session.execute(db.text("UPDATE notice SET kind = 'E9' WHERE code = :c"), {"c": broken})
     assert make_due(story.app) == 1
     assert not stored(broken)
     assert stored(fine)
     assert make_due(story.app) == 0
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE notice SET kind = 'D1' WHERE code = :c"), {"c": broken})
     story.app.extensions.pop("sheets")
     assert make_due(story.app) == 1
@@ -208,12 +208,12 @@ def test_the_database_keeps_a_sheet_as_it_is(story) -> None:
     print_all(story)
     row = next(iter(stored(code).values()))
     for change in ("pdf = :other", "sha256 = :hash", "form = 'a3'", "log_size = 1"):
-        with pytest.raises(DBAPIError), act():
+        with pytest.raises(DBAPIError), begin_write():
             db.session.execute(
                 db.text(f"UPDATE notice_sheet SET {change} WHERE id = :id"),
                 {"id": row.id, "other": b"%PDF", "hash": bytes(32)} | {},
             )
-    with pytest.raises(DBAPIError), act():
+    with pytest.raises(DBAPIError), begin_write():
         db.session.execute(db.text("DELETE FROM notice_sheet WHERE id = :id"), {"id": row.id})
 
 
@@ -335,7 +335,7 @@ def test_the_posting_names_the_sheet_and_the_photo(story, client) -> None:
     again = client.post(report, data={"board": "公告栏", "photo_alt": "公示", "photo-kept": kept})
     assert (again.status_code, "photo-kept" in again.text) == (200, True)
     client.confirms = True
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         actions.report_posted(story.actor("worker1"), story.notice(code), "公告栏", None, now)
     assert refused.value.refusal.code == "no_photo"
     boards = set(db.session.scalars(select(PostingReport.board)))
@@ -390,7 +390,7 @@ def test_a_sheet_with_something_withheld_is_not_given_out(story, client) -> None
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
     notice = story.notice(code)
-    with act():
+    with begin_write():
         db.session.execute(
             db.text(
                 "UPDATE content_part SET body = NULL, salt = NULL WHERE \"index\" = :i AND name = 'facts'"
@@ -400,7 +400,7 @@ def test_a_sheet_with_something_withheld_is_not_given_out(story, client) -> None
     for address in ADDRESS.values():
         assert client.get(address.format(code)).status_code == 410
     assert "已依法遮盖" in read(client.get(f"/disclosures/QH/{notice.log_index}.pdf").data)
-    with act():
+    with begin_write():
         sheet_actions.destroy(notice.log_id, notice.log_index)
     assert [row.pdf for row in stored(code).values()] == [None] * 3
     page = client.get(f"/notices/{code}").get_data(as_text=True)

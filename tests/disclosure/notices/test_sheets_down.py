@@ -26,7 +26,7 @@ from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.boards import BOARD
 from support.disclosed import faults
 from support.founded import PASSWORD
@@ -50,14 +50,14 @@ def d1(story):
 
 
 def tell(story, login: str, what: str = "gone", nth: int = 1) -> None:
-    with act() as now:
+    with begin_write() as now:
         notice = story.notice(story.code)
         hung = down_queries.hung(notice.id)[nth - 1]
         down_actions.tell(story.actor(login), notice, hung, what, now)
 
 
 def look(story, down: bool, nth: int = 1) -> None:
-    with act() as now:
+    with begin_write() as now:
         notice = story.notice(story.code)
         down_actions.look(story.actor("worker1"), notice, down_queries.hung(notice.id)[nth - 1], down, now)
 
@@ -212,7 +212,7 @@ def test_the_database_keeps_what_was_told(d1):
         "INSERT INTO sheet_down (report_id, what, told_by, told_at, seen_by, seen_at, found) "
         "SELECT report_id, what, told_by, told_at, seen_by, seen_at, found FROM sheet_down",
     ):
-        with pytest.raises(DBAPIError), act():
+        with pytest.raises(DBAPIError), begin_write():
             db.session.execute(text(statement))
 
 

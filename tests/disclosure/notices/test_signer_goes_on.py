@@ -11,8 +11,8 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.signer import run_signer
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 
 
 class _Mending(threading.Event):
@@ -35,11 +35,11 @@ class _Mending(threading.Event):
 @pytest.mark.founded
 @pytest.mark.logs_errors
 def test_after_a_pass_that_failed_it_signs(app: Flask, caplog: pytest.LogCaptureFixture) -> None:
-    with app.app_context(), act() as now:
+    with app.app_context(), begin_write() as now:
         district = places.place("QH")
         facts = {"cycle": "FT-LH-2026", "year": 2026}
         where = {"place_id": district.id, "path": district.path}
-        disclosing.disclose("cycle.ended", say("结束"), at=now, facts=facts, **where)
+        disclosing.disclose("cycle.ended", build_message("结束"), at=now, facts=facts, **where)
     stop = _Mending(app)
     run_signer(app, stop)
     assert stop.waits > 1

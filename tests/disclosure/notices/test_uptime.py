@@ -22,7 +22,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -33,7 +33,7 @@ MINUTE = timedelta(minutes=1)
 def beat(story):
     def at(minutes: float, served: bool = True) -> None:
         story.clock.forward(minutes * MINUTE)
-        with act() as now:
+        with begin_write() as now:
             uptime_actions.beat(CLOCK_ACTOR, served, now)
 
     return at
@@ -96,7 +96,7 @@ def test_what_was_measured_stays(beat):
         "DELETE FROM heartbeat",
         "UPDATE heartbeat SET seen_at = since",
     ):
-        with pytest.raises(DBAPIError), act():
+        with pytest.raises(DBAPIError), begin_write():
             db.session.execute(text(statement))
 
 

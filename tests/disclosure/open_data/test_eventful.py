@@ -25,7 +25,7 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.verification.evidence import bundle
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import published_schemas as schemas
 
 if TYPE_CHECKING:
@@ -63,40 +63,40 @@ def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
 
 def _contributed(works: Works, yuan: int) -> None:
     terms = pledge_actions.Terms("organisation", "莲花药店", Money.yuan(yuan), "", "莲社出资1")
-    with act() as now:
+    with begin_write() as now:
         number = pledge_actions.agree(works.as_("worker1"), works.project.subject, terms, now).number
-    with act() as now:
+    with begin_write() as now:
         finance = works.as_("finance")
         pledge_actions.contribute(finance, works.project.subject, number, Money.yuan(yuan), "回单1", now)
 
 
 def _came_back(works: Works, number: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, number)
         payment_reversal_actions.propose_reversal(
             works.as_("finance"), works.project, request, "bank", "账号写错，银行退回", now
         )
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, number)
         payment_reversal_actions.confirm_reversal(works.as_("officer"), works.project, request, now)
 
 
 def _stopped(works: Works, days: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         until = works.today() + timedelta(days=days)
         pause_actions.suspend(works.as_("officer"), works.project, "雨季", until, now)
     works.pass_days(days)
-    with act() as now:
+    with begin_write() as now:
         pause_actions.resume(works.as_("officer"), works.project, "天晴", now)
 
 
 def _varied(works: Works, yuan: int, days: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         last = queries.milestone(works.project.id, 2)
         variation_actions.propose_variation(
             works.as_("worker1"), works.project, last, Money.yuan(yuan), days, False, "地基比预计深", now
         )
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
@@ -137,7 +137,7 @@ def test_a_firm_that_wins_again_is_paid_under_the_contract_it_asked_under(
     works.to_execution(advance=0).verified(1)
     done = queries.milestone(works.project.id, 1).id
     ProjectPages(works.replaced()).next_firm("contractor1", 9_000)
-    with act() as now:
+    with begin_write() as now:
         first = queries.contracts(works.project.id)[0]
         asked_for = (db.session.get_one(Milestone, done), Money.yuan(3_000), (credit(1), "1"), now)
         payment_actions.request_payment(
@@ -147,7 +147,7 @@ def test_a_firm_that_wins_again_is_paid_under_the_contract_it_asked_under(
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
-        with act() as now:
+        with begin_write() as now:
             do(works.as_(login), works.project, queries.payment(works.project.id, 1), now)
     (record,) = json.loads(producing.files_of_project(works.code)["ocds-records.json"])["records"]
     contracts = record["compiledRelease"]["contracts"]

@@ -122,8 +122,8 @@ def test_few_statements_first_and_fewer_after(client: Client) -> None:
 def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask) -> None:
     from micro_projects.cycles import queries as cycles
     from micro_projects.disclosure.log.disclosing import disclose
-    from micro_projects.web.i18n.messages import say
-    from micro_projects.web.transactions import act
+    from micro_projects.web.i18n.messages import build_message
+    from micro_projects.web.transactions import begin_write
 
     address = f"{HERE}/disclosures.json"
     before, listed = client.get(address), client.get(CATALOGUE)
@@ -132,10 +132,10 @@ def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask)
     assert not [one for one in again if "log_entry" in str(one)]
     inside.extensions["clock"].forward(timedelta(days=1))
     cycle = cycles.cycle("FT-LH", 2026)
-    with act() as now:
+    with begin_write() as now:
         disclose(
             "cycle.ended",
-            say("再说一次。"),
+            build_message("再说一次。"),
             place_id=cycle.place_id,
             path=cycle.path,
             at=now,
@@ -154,10 +154,10 @@ def test_the_sitemap_names_no_part_for_a_gap_in_the_keys(client: Client, inside:
     from micro_projects.community.journal.models import SubjectRow
     from micro_projects.community.places import queries as places
     from micro_projects.extensions import db
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
     before, place = locations(client.get("/sitemap.xml").data), places.place("FT-LH")
-    with act():
+    with begin_write():
         db.session.add(SubjectRow(id=10**9, kind="far", code="FAR", place_id=place.id, path=place.path))
     added = set(locations(client.get("/sitemap.xml").data)) - set(before)
     assert [address.rpartition("/")[2] for address in added] == ["subjects-200000.xml"]

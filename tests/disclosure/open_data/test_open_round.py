@@ -14,8 +14,8 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.routes import addresses
 from support.voting import Story
 
@@ -36,9 +36,9 @@ class Told(Story):
         """Post a notice about proposals."""
         facts = {"proposals": []} | ({"session": "FT-LH-2026-S01"} if kind == "D2" else {})
         refs = [p.ref for p in proposals]
-        with act() as now:
+        with begin_write() as now:
             return notice_actions.post_notice(
-                CLOCK_ACTOR, kind, self.cycle.subject, refs, say("公开"), now, facts=facts
+                CLOCK_ACTOR, kind, self.cycle.subject, refs, build_message("公开"), now, facts=facts
             )
 
 
@@ -49,7 +49,7 @@ def voting(inside: Flask, clock: object, request: pytest.FixtureRequest) -> Stor
     from micro_projects.kernel.clock import ManualClock
 
     assert isinstance(clock, ManualClock)
-    with act() as now:
+    with begin_write() as now:
         founded = found(now, "x")
     story = Told(inside, clock, founded)
     story.open_cycle()

@@ -22,14 +22,14 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BANK = "建设银行深圳青禾支行"
 
 
 def confirm(bank: Bank, heard: str, n: int = 1, login: str = "finance") -> None:
-    with act() as now:
+    with begin_write() as now:
         firm = queries.served(credit(n), bank.as_(login))
         account = queries.live_accounts(contractor=firm.firm.id)["entered"]
         account_actions.confirm_account(bank.as_(login), firm, account, heard, "0000-1", now)
@@ -74,7 +74,7 @@ def test_going_back_to_the_account_in_use_ends_the_change(bank: Bank) -> None:
 )
 def test_only_the_firms_own_account(bank: Bank, holder: str, number: str, code: str) -> None:
     bank.registered()
-    with refused(code), act() as now:
+    with refused(code), begin_write() as now:
         account_actions.enter_account(bank.as_("contractor1"), holder, Details(number, BANK), now)
 
 
@@ -88,13 +88,15 @@ def test_two_firms_never_share_an_account(bank: Bank) -> None:
 
 def test_other_communities_finance_is_refused(bank: Bank) -> None:
     bank.to_execution().entered()
-    with act() as now:
+    with begin_write() as now:
         elsewhere = places.place("FT-XM")
         person = bank.as_("worker9").id
-        people_actions.hold(bank.as_("admin"), elsewhere.id, person, "finance", bank.today(), None, now)
+        people_actions.add_role_holding(
+            bank.as_("admin"), elsewhere.id, person, "finance", bank.today(), None, now
+        )
     with refused("no_such_bank_part"):
         confirm(bank, NUMBERS[1], login="worker9")
-    with refused("not_allowed"), act() as now:
+    with refused("not_allowed"), begin_write() as now:
         account_actions.open_account(bank.as_("worker9"), bank.place, "x", Details(OWN, BANK), now)
 
 
@@ -107,7 +109,7 @@ def test_the_firm_hears_of_a_change_it_did_not_make(bank: Bank) -> None:
 def test_money_of_a_place_goes_through_one_account(bank: Bank) -> None:
     bank.with_account()
     above = places.place("FT")
-    with refused("paying_account_there"), act() as now:
+    with refused("paying_account_there"), begin_write() as now:
         account_actions.open_account(bank.as_("finance"), above, "街道办", Details(OWN, BANK), now)
     first = bank.account.id
     bank.with_account()
@@ -118,7 +120,7 @@ def test_money_of_a_place_goes_through_one_account(bank: Bank) -> None:
 def test_a_firm_with_a_new_name_is_asked_for_its_account_and_is_in_no_order_until_then(bank: Bank) -> None:
     bank.paid_advance()
     visits, new = Visits(bank.app, bank.clock), "青禾建设有限公司"
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
     assert "现在没有可以付的款" in visits.sees("finance", "/c/FT-LH/bank/orders/new")
     assert "填写单位的收款账户" in visits.sees("contractor1", "/desk")
@@ -144,9 +146,11 @@ def test_the_desk_leads_to_where_a_paying_account_can_be_entered(bank: Bank) -> 
 
 def test_what_is_paid_from_an_account_above_is_not_on_the_desk_below(bank: Bank) -> None:
     bank.to_execution().paid("advance", 4_000)
-    with act() as now:
+    with begin_write() as now:
         person = bank.as_("worker9").id
-        people_actions.hold(bank.as_("admin"), bank.place.id, person, "finance", bank.today(), None, now)
+        people_actions.add_role_holding(
+            bank.as_("admin"), bank.place.id, person, "finance", bank.today(), None, now
+        )
     visits = Visits(bank.app, bank.clock)
     visits.sends("finance", "/c/FT/bank/account", holder="街道办", bank=BANK, number=OWN)
     assert "/c/FT/bank/orders/new" in visits.opens("finance", "/desk").html
@@ -171,7 +175,7 @@ def test_letters_of_the_bank_go_to_whoever_speaks_for_the_firm_now(bank: Bank) -
 def test_the_account_of_a_firm_that_only_mends_here_is_checked(bank: Bank) -> None:
     pages, people = ProjectPages(bank), Visits(bank.app, bank.clock)
     under_mending(pages)
-    with act():
+    with begin_write():
         theirs = select(Contract.project_id).where(Contract.contractor_id == firm(bank, 2).id)
         district = db.session.get_one(Place, bank.founded.district)
         elsewhere = update(SubjectRow).values(place_id=district.id, path=district.path)
@@ -188,7 +192,7 @@ def test_an_account_in_the_former_name_is_not_said_to_be_in_use(bank: Bank) -> N
     visits, new, at = Visits(bank.app, bank.clock), "青禾建设有限公司", f"/contractors/{credit(1)}/account"
     visits.sends("contractor1", "/contractor/account", holder=name(1), bank=BANK, number=NUMBERS[2])
     assert "正在使用的账户" in visits.sees("finance", at)
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(bank.as_("contractor1"), bank.firm(1, name=new), now)
     visits.sends("contractor1", "/contractor/account", holder=new, bank=BANK, number=NUMBERS[1])
     page = visits.sees("finance", at)

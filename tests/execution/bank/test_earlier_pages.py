@@ -11,7 +11,7 @@ from makers.bank import Bank, Entry, csv_of
 from makers.visits import Visits
 from micro_projects.execution.bank.orders import actions as orders
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HERE, MANY = "/c/FT-LH/bank", 14
@@ -29,7 +29,7 @@ def test_every_order_and_statement_is_reached_from_the_banks_page(bank: Bank) ->
     bank.paid_advance()
     for n in range(MANY):
         order = bank.ordered(1)
-        with act() as now:
+        with begin_write() as now:
             orders.call_off(bank.as_("finance"), bank.place, order, "列错了。", now)
         bank.imported(csv_of([Entry(bank.today(), Money.yuan(1), text="利息")], Money.yuan(100 + n)))
         bank.pass_days(1)

@@ -17,7 +17,7 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.people import People
 
 if TYPE_CHECKING:
@@ -123,10 +123,10 @@ def test_a_rule_sees_the_lines_that_came_while_its_form_was_read(bank: Bank) -> 
     keys, only = [one.key for one in like], explain_queries.among(like, read)
     wages(bank, 4)
     finance, said = bank.as_("finance"), (("青禾 供电局", ""), "other_money", "电费")
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         explain_actions.remember(finance, bank.place, keys, *said, now, only)
     assert refused.value.refusal is refusals.RULE_TAKES_MORE
-    with act() as now:
+    with begin_write() as now:
         explain_actions.remember(finance, bank.place, [*keys, "2-5"], *said, now, only)
     wages(bank, 5)
     bank.confirm_explanations()

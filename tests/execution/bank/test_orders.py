@@ -17,8 +17,8 @@ from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.errors import words
-from micro_projects.web.transactions import act
+from micro_projects.web.errors import translate_refusal
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
@@ -30,7 +30,7 @@ def test_an_order_holds_what_left_the_ledger(bank: Bank) -> None:
     retention = Money.yuan(90)
     assert order.total == Money.yuan(7_000) - retention
     assert queries.to_order(bank.place.path) == []
-    with act() as now:
+    with begin_write() as now:
         made = order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
     assert (made.code, made.payer.number, made.total) == ("FT-LH-F1", OWN, order.total)
     assert [one.code for one in made.transfers] == [f"{bank.code}-P1", f"{bank.code}-P2"]
@@ -67,16 +67,16 @@ def test_without_a_confirmed_account_nothing_is_ordered(bank: Bank) -> None:
 
 def test_called_off_before_it_was_sent_its_payments_are_free(bank: Bank) -> None:
     order, finance = bank.paid_advance().ordered(1), bank.as_("finance")
-    with refused("bank_reason_needed"), act() as now:
+    with refused("bank_reason_needed"), begin_write() as now:
         order_actions.call_off(finance, bank.place, order, " ", now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.call_off(finance, bank.place, order, "选错了账户", now)
     again = bank.ordered(1)
-    with act() as now:
+    with begin_write() as now:
         order_actions.send_order(finance, bank.place, again, now)
-    with refused("wrong_state"), act() as now:
+    with refused("wrong_state"), begin_write() as now:
         order_actions.call_off(finance, bank.place, again, "晚了", now)
-    with act() as now:  # whoever said so too early still gets the file
+    with begin_write() as now:  # whoever said so too early still gets the file
         assert order_actions.take_file(finance, bank.place, again, "csv", now).total == Money.yuan(4_000)
 
 
@@ -85,12 +85,12 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000, 500).with_account().confirmed()
     order, finance = bank.ordered(1, 2, 3), bank.as_("finance")
-    with act() as now:
+    with begin_write() as now:
         order_actions.send_order(finance, bank.place, order, now)
     bank.imported(csv_of([Entry(bank.today(), Money.yuan(-500), text=f"{bank.code}-P3")], Money.yuan(9_000)))
 
     def not_paid(number: int, reason: str = "户名不符") -> None:
-        with act() as now:
+        with begin_write() as now:
             order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P{number}"], reason, now)
 
     with refused("bank_reason_needed"):
@@ -105,7 +105,7 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
     told = db.session.scalars(select(Letter).where(Letter.person_id == officer).order_by(Letter.id.desc()))
     assert "户名不符" in (newest := told.first()).facts  # type: ignore[union-attr]
     assert newest.url == f"/projects/{bank.code}/payments/1"  # type: ignore[union-attr]
-    with act() as now:
+    with begin_write() as now:
         left = order_actions.take_file(finance, bank.place, order, "csv", now)
     assert [one.code for one in left.transfers] == [f"{bank.code}-P2"]
     assert bank.ordered(1).total == Money.yuan(1_000)
@@ -114,14 +114,14 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
 
 def test_an_order_refused_whole_is_over(bank: Bank) -> None:
     order, finance = bank.paid_advance().ordered(1), bank.as_("finance")
-    with refused("wrong_state"), act() as now:
+    with refused("wrong_state"), begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P1"], "文件格式不对", now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.send_order(finance, bank.place, order, now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P1"], "文件格式不对", now)
     assert (order.state, order.reason) == ("turned_down", "文件格式不对")
-    with refused("wrong_state"), act() as now:
+    with refused("wrong_state"), begin_write() as now:
         order_actions.take_file(finance, bank.place, order, "csv", now)
     assert bank.ordered(1).number == 2
 
@@ -129,9 +129,9 @@ def test_an_order_refused_whole_is_over(bank: Bank) -> None:
 def test_nothing_is_ordered_from_an_account_that_was_replaced(bank: Bank) -> None:
     order, finance = bank.paid_advance().ordered(1), bank.as_("finance")
     bank.with_account()
-    with refused("order_account_closed"), act() as now:
+    with refused("order_account_closed"), begin_write() as now:
         order_actions.take_file(finance, bank.place, order, "csv", now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.call_off(finance, bank.place, order, "换了账户", now)
     assert bank.ordered(1).account_id == bank.account.id
 
@@ -139,16 +139,16 @@ def test_nothing_is_ordered_from_an_account_that_was_replaced(bank: Bank) -> Non
 def test_an_order_whose_account_changed_cannot_be_used(bank: Bank) -> None:
     order = bank.paid_advance().ordered(1)
     bank.confirmed(number="755900000000099999")
-    with refused("not_as_ordered"), act() as now:
+    with refused("not_as_ordered"), begin_write() as now:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "xml", now)
 
 
 def test_a_reversed_payment_is_not_sent(bank: Bank) -> None:
     order = bank.paid_advance().ordered(1)
     bank.taken_back()
-    with refused("not_as_ordered"), act() as now:
+    with refused("not_as_ordered"), begin_write() as now:
         order_actions.send_order(bank.as_("finance"), bank.place, order, now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.call_off(bank.as_("finance"), bank.place, order, "已冲回", now)
     assert queries.to_order(bank.place.path) == []
 
@@ -158,11 +158,11 @@ def test_frozen_money_does_not_go_to_the_bank(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
     order, cycle = bank.ordered(1), bank.cycle
-    with act() as now:
+    with begin_write() as now:
         row = freezes.ask(bank.as_("district"), cycle, bank.project.subject, "court", "执保58号", now)
-    with act() as now:
+    with begin_write() as now:
         freezes.confirm(bank.as_("finance"), cycle, row, now)
-    with refused("not_as_ordered"), act() as now:
+    with refused("not_as_ordered"), begin_write() as now:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
     with refused("not_to_order"):
         bank.ordered(2)
@@ -173,16 +173,16 @@ def test_an_order_that_the_bank_has_is_refused_by_its_own_row_and_with_a_way_tha
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
     order, finance = bank.ordered(1, 2), bank.as_("finance")
-    with act() as now:
+    with begin_write() as now:
         order_actions.send_order(finance, bank.place, order, now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P1"], "余额不足", now)
     bank.confirmed(number="755900000000099999")
-    with pytest.raises(Refused, match="not_as_ordered") as said, act() as now:
+    with pytest.raises(Refused, match="not_as_ordered") as said, begin_write() as now:
         order_actions.take_file(finance, bank.place, order, "csv", now)
-    what, next_ = words(said.value.refusal, said.value.facts)
+    what, next_ = translate_refusal(said.value.refusal, said.value.facts)
     assert ("第2行" in what, "请登记“银行没有付”" in next_) == (True, True)
-    with act() as now:
+    with begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P2"], "账户已经注销", now)
     assert bank.ordered(1, 2).total == Money.yuan(3_000)
 
@@ -191,7 +191,7 @@ def test_what_the_bank_has_paid_is_not_sent_again(bank: Bank) -> None:
     order = bank.paid_advance().ordered(1)
     entry = Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")
     bank.imported(csv_of([entry], Money.yuan(9_000)))
-    with refused("not_as_ordered"), act() as now:
+    with refused("not_as_ordered"), begin_write() as now:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
 
 
@@ -262,7 +262,7 @@ def test_what_a_statement_showed_before_it_was_released_is_not_ordered_again(ban
     bank.paid("milestone", 3_000, 1)
     with refused("paid_by_bank"):
         bank.ordered(1, 2)
-    with act() as now:
+    with begin_write() as now:
         assert match_actions.match_lines(bank.as_("finance"), bank.place, bank.account, now) == 1
     assert [one.number for one in queries.to_order(bank.place.path)] == [1]
     bank.ordered(1)

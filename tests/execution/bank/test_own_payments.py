@@ -15,7 +15,7 @@ from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -33,7 +33,7 @@ def paid(bank: Bank) -> Bank:
 def test_another_says_that_the_bank_did_not_pay(paid: Bank, tie) -> None:
     tie(paid, "worker2")
     order, visits = paid.ordered(1), Visits(paid.app, paid.clock)
-    with act() as now:
+    with begin_write() as now:
         order_actions.send_order(paid.as_("worker2"), paid.place, order, now)
     at, said = "/c/FT-LH/bank/orders/1/not-paid", {"payments": [f"{paid.code}-P1"], "reason": "户名不符"}
     assert "请由另一位财务办理" in visits.sends("worker2", at, 403, **said)
@@ -44,14 +44,14 @@ def test_another_says_that_the_bank_did_not_pay(paid: Bank, tie) -> None:
 def test_another_calls_an_order_off_once_its_file_was_taken(paid: Bank) -> None:
     tied(paid, "worker2")
     order, by = paid.ordered(1), paid.as_("worker2")
-    with act() as now:
+    with begin_write() as now:
         order_actions.call_off(by, paid.place, order, "选错了", now)
     order = paid.ordered(1)
-    with act() as now:
+    with begin_write() as now:
         order_actions.take_file(by, paid.place, order, "csv", now)
-    with refused("tied_to_firm"), act() as now:
+    with refused("tied_to_firm"), begin_write() as now:
         order_actions.call_off(by, paid.place, order, "没有交给银行", now)
-    with act() as now:
+    with begin_write() as now:
         order_actions.call_off(paid.as_("finance"), paid.place, order, "没有交给银行", now)
 
 
@@ -66,17 +66,17 @@ def test_another_undoes_its_match_and_matches_it_by_hand(paid: Bank) -> None:
     rows = [statement_queries.line(paid.place.id, 1, n).line for n in (1, 2)]
     line, fee = sorted(rows, key=lambda one: one.amount)
     by, other = paid.as_("worker2"), paid.as_("finance")
-    with act() as now:
+    with begin_write() as now:
         match_actions.settle(by, paid.place, paid.account, fee, "bank_error", "多扣的", now)
         match_actions.undo_match(by, paid.place, fee, "看错了", now)
-    with refused("tied_to_firm"), act() as now:
+    with refused("tied_to_firm"), begin_write() as now:
         match_actions.undo_match(by, paid.place, line, "不是这一笔", now)
-    with act() as now:
+    with begin_write() as now:
         match_actions.undo_match(other, paid.place, line, "不是这一笔", now)
     (key,) = [one.key for one in match_actions.open_movements(paid.account) if one.payment_id]
-    with refused("tied_to_firm"), act() as now:
+    with refused("tied_to_firm"), begin_write() as now:
         match_actions.settle(by, paid.place, paid.account, line, key, "是这一笔", now)
-    with act() as now:
+    with begin_write() as now:
         match_actions.settle(other, paid.place, paid.account, line, key, "是这一笔", now)
 
 
@@ -93,7 +93,7 @@ def test_another_says_which_line_is_its_repayment(bank: Bank, how: str, tie) -> 
     at = "/c/FT-LH/bank/statements/1/1"
     assert "请由另一位财务办理" in visits.sends("worker2", at, 403, what=back.key, reason="是这一笔")
     visits.sends("finance", at, what=back.key, reason="是这一笔")
-    with refused("tied_to_firm"), act() as now:
+    with refused("tied_to_firm"), begin_write() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line
         match_actions.undo_match(bank.as_("worker2"), bank.place, line, "不是这一笔", now)
 

@@ -22,7 +22,7 @@ from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -43,7 +43,7 @@ def refunds(bank: Bank) -> list[str]:
 
 def not_paid(bank: Bank, number: int, *codes: str) -> None:
     bank.clock.forward(timedelta(seconds=1))
-    with act() as now:
+    with begin_write() as now:
         order = queries.order(bank.place.id, number)
         order_actions.not_paid(bank.as_("finance"), bank.place, order, codes, "网银里看到退回", now)
 
@@ -252,7 +252,7 @@ def test_only_lines_missing_since_its_first_order_keep_a_payment_from_being_reve
     if missing == "before":
         fee(9_001)
     elif missing == "account":
-        with act() as now:
+        with begin_write() as now:
             details = Details(f"{OWN}5", "工商银行深圳莲花支行")
             account_actions.open_account(bank.as_("finance"), bank.place, "莲花社区居委会", details, now)
         bank.pass_days(1)

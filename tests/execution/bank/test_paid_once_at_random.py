@@ -18,7 +18,7 @@ from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SUM, OPENING = Money.yuan(2_000), Money.yuan(90_000)
@@ -106,7 +106,7 @@ class Play:
         for row in statement_queries.undecided(bank.account.id):
             if row.line.amount == SUM and not self.careless:
                 choice = self.dice.choice(("bank_error", match_actions.EARLIER_ATTEMPT))
-                with act() as now:
+                with begin_write() as now:
                     given = (bank.as_("finance"), bank.place, bank.account, row.line)
                     match_actions.settle(*given, choice, "上一次退回的", now)
                 bank.confirm_explanations()

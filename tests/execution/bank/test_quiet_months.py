@@ -8,7 +8,7 @@ from makers.bank import Bank, refused
 from micro_projects.execution.bank import refusals
 from micro_projects.execution.bank.statements import actions, columns, file
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -17,7 +17,7 @@ def test_each_quiet_month_is_brought_in_once(bank: Bank) -> None:
     def brought() -> int:
         data, balance = columns.SAMPLE.encode(), Money.yuan(100)
         ready = file.ready(bank.account, data, file.read(data, bank.today(), balance, balance).statements)
-        with act() as now:
+        with begin_write() as now:
             return actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now).number
 
     bank.with_account()

@@ -26,7 +26,7 @@ from micro_projects.execution.funds.pledges import queries as pledge_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 from support.desks import desk_lines
 from support.kept import kept
@@ -45,10 +45,10 @@ NUMBER, PHARMACY = "6222000000001234567", "莲花药店"
 def owing(bank: Bank) -> Bank:
     """A pharmacy gave ¥2,000 for a project of ¥18,000; its contract costs ¥16,000."""
     bank.born().registered().procuring().quoted(contractor1=16_000)
-    with act() as now:
+    with begin_write() as now:
         terms = pledge_actions.Terms("organisation", PHARMACY, Money.yuan(2_000), "", "莲社出资1号")
         pledge_actions.agree(bank.as_("worker1"), bank.project.subject, terms, now)
-    with act() as now:
+    with begin_write() as now:
         finance, amount = bank.as_("finance"), Money.yuan(2_000)
         pledge_actions.contribute(finance, bank.project.subject, 1, amount, "回单1", now)
     bank.awarded().contracted(advance=0).with_account()
@@ -58,14 +58,14 @@ def owing(bank: Bank) -> Bank:
 def enter(bank: Bank, holder: str = PHARMACY, number: str = NUMBER) -> None:
     pledge = pledge_queries.one(bank.project.id, 1).pledge
     details = Details(number, "建设银行莲花支行", holder=holder)
-    with act() as now:
+    with begin_write() as now:
         account_actions.enter_refund_account(bank.as_("worker1"), bank.project.subject, pledge, details, now)
 
 
 def confirm(bank: Bank, heard: str = NUMBER) -> None:
     pledge = pledge_queries.one(bank.project.id, 1).pledge
     account = queries.live_accounts(pledge=pledge.id)["entered"]
-    with act() as now:
+    with begin_write() as now:
         account_actions.confirm_account(
             bank.as_("finance"), bank.project.subject, account, heard, pledge.document, now
         )
@@ -81,10 +81,10 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
         confirm(owing, "6222000000001234568")
     confirm(owing)
     finance = owing.as_("finance")
-    with act() as now:
+    with begin_write() as now:
         order = order_actions.make_order(finance, owing.place, [line.code], now)
     assert queries.to_order(owing.place.path) == []
-    with act() as now:
+    with begin_write() as now:
         (transfer,) = order_actions.take_file(finance, owing.place, order, "csv", now).transfers
         order_actions.send_order(finance, owing.place, order, now)
     assert (transfer.to.name, transfer.to.number, transfer.code) == (PHARMACY, NUMBER, line.code)
@@ -118,9 +118,9 @@ def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
     (line,) = queries.to_order(owing.place.path)
 
     def sent() -> None:
-        with act() as now:
+        with begin_write() as now:
             order = order_actions.make_order(finance, owing.place, [line.code], now)
-        with act() as now:
+        with begin_write() as now:
             order_actions.send_order(finance, owing.place, order, now)
 
     def shown(yuan: int, opening: int, serial: str, text: str = "") -> BankLine:
@@ -135,7 +135,7 @@ def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
     assert "银行退回了退给出资方的款" in said.what
     before = difference_queries.comparison(cycle)
     assert [one.amount for one in before.not_in_ledger] == [Money.yuan(400)]
-    with act() as now:
+    with begin_write() as now:
         choice = f"{match_actions.CAME_BACK}{line.code}"
         match_actions.settle(finance, owing.place, owing.account, back, choice, "回单写账号有误", now)
     compared = difference_queries.comparison(cycle)
@@ -199,7 +199,7 @@ def test_whoever_entered_an_account_that_did_not_pass_reads_why(owing: Bank, cli
 def test_an_account_that_was_erased_with_whoever_entered_it_is_asked_for_again(owing: Bank) -> None:
     enter(owing)
     confirm(owing)
-    with act():
+    with begin_write():
         db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
     assert [one.is_ready for one in queries.to_order(owing.place.path)] == [False]
     assert [one.name for one in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
@@ -234,7 +234,7 @@ def test_no_rule_explains_what_came_back_without_its_code(owing: Bank, who: str,
     (line,) = queries.to_order(owing.place.path)
     today, sum_ = owing.today(), Money.yuan(400)
     owing.imported(csv_of([Entry(today, Money.yuan(7), "租户", text="转账")], Money.yuan(8_993)))
-    with act() as now:
+    with begin_write() as now:
         explain_actions.remember(
             owing.as_("finance"), owing.place, ["1-1"], ("", "转账"), "other_money", "房租", now
         )

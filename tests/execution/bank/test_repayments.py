@@ -27,7 +27,7 @@ from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.ops import migrations
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.ballot import stamp
 from support.kept import kept
 from support.plain_sql import refused, sql
@@ -99,7 +99,7 @@ def test_it_comes_in_whole_and_each_share_goes_out(bank: Bank, how: str, given, 
 
 
 def ordered(bank: Bank, codes: list[str]) -> None:
-    with act() as now:
+    with begin_write() as now:
         order = order_actions.make_order(bank.as_("finance"), bank.place, codes, now)
         order_actions.send_order(bank.as_("finance"), bank.place, order, now)
 
@@ -214,7 +214,7 @@ def test_a_match_of_the_public_part_alone_stands_until_it_is_undone(bank: Bank, 
     db.session.close()
     migrations.upgrade(db.engine)
     assert (comparison(bank.cycle).bank.received, list(checks.matches())) == (Money.yuan(2_520), [])
-    with act() as now:
+    with begin_write() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line
         match_actions.undo_match(bank.as_("finance"), bank.place, line, "少了一份", now)
     assert expected(bank)[-2:] == [2_800, -280]

@@ -21,7 +21,7 @@ from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.people import People
 from support.statements import counted
 
@@ -42,7 +42,7 @@ def line(bank: Bank) -> BankLine:
 
 
 def settle(bank: Bank, choice: str, reason: str = "看过回单") -> None:
-    with act() as now:
+    with begin_write() as now:
         match_actions.settle(bank.as_("finance"), bank.place, bank.account, line(bank), choice, reason, now)
     bank.confirm_explanations()
 
@@ -89,9 +89,9 @@ def test_only_equal_sums_are_matched_by_hand(bank: Bank) -> None:
 def test_a_decision_can_be_undone_with_a_reason(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, name(1))], OPENING))
-    with refused("bank_reason_needed"), act() as now:
+    with refused("bank_reason_needed"), begin_write() as now:
         match_actions.undo_match(bank.as_("finance"), bank.place, line(bank), "", now)
-    with act() as now:
+    with begin_write() as now:
         match_actions.undo_match(bank.as_("finance"), bank.place, line(bank), "看错了", now)
     assert undecided(bank) == [ADVANCE]
     settle(bank, "fee")
@@ -101,9 +101,9 @@ def test_what_was_undone_with_a_reason_does_not_come_back_by_itself(bank: Bank) 
     """The program takes the line for the advance; finance knows better, and the same press says so no more."""
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, text=f"{bank.code}-P1")], OPENING))
-    with act() as now:
+    with begin_write() as now:
         match_actions.undo_match(bank.as_("finance"), bank.place, line(bank), "是另一笔同额的款", now)
-    with act() as now:
+    with begin_write() as now:
         assert match_actions.match_lines(bank.as_("finance"), bank.place, bank.account, now) == 0
     assert undecided(bank) == [ADVANCE]
     key = next(m.key for m in match_actions.open_movements(bank.account) if m.act == "pay")
@@ -151,7 +151,7 @@ def test_an_order_booked_as_one_sum(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_500, 2_500).with_account().confirmed()
     order = bank.ordered(1, 2)
-    with act() as now:
+    with begin_write() as now:
         order_actions.send_order(bank.as_("finance"), bank.place, order, now)
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, text="代付 FT-LH-F1")], OPENING))
     assert undecided(bank) == []
@@ -188,7 +188,7 @@ def test_a_file_whose_balances_were_both_mistyped_is_brought_again(bank: Bank, c
     assert undecided(bank) == [Money.yuan(-1), Money.yuan(-5)]
     read = statement_file.read(file, bank.today(), Money.yuan(100), Money.yuan(95))
     ready = statement_file.ready(bank.account, file, read.statements)
-    with refused("known_statement"), act() as now:
+    with refused("known_statement"), begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
 
 
@@ -220,7 +220,7 @@ def test_money_sent_back_leads_to_its_reversal(bank: Bank) -> None:
     (came_back,) = (row.line for row in statement_queries.undecided(bank.account.id))
     assert came_back.returned_id is not None
     bank.taken_back()
-    with act() as now:
+    with begin_write() as now:
         assert match_actions.match_lines(bank.as_("finance"), bank.place, bank.account, now) == 1
     assert undecided(bank) == []
 
@@ -247,12 +247,12 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
         bank.place,
         bank.account,
     )
-    with counted() as asked, act() as now:
+    with counted() as asked, begin_write() as now:
         last = statement_actions.import_statement(by, place, account, ready, now)
     assert (last.number, last.repeated, last.whole) == (31, Money.yuan(30), True)
     assert sorted(undecided(bank)) == [Money.yuan(n) for n in (*range(1, 31), 77)]
     assert sum(one.startswith("SELECT") for one in asked) < 20
-    with refused("known_statement"), act() as now:
+    with refused("known_statement"), begin_write() as now:
         statement_actions.import_statement(by, place, account, ready, now)
 
 
@@ -264,7 +264,7 @@ def test_of_a_file_with_a_statement_for_each_day_the_days_that_are_known_are_pas
 
     def brought(file: bytes, since: int, until: int) -> int:
         ready = statement_file.ready(bank.account, file, read[since:until])
-        with act() as now:
+        with begin_write() as now:
             given = (bank.as_("finance"), bank.place, bank.account, ready, now)
             return statement_actions.import_statement(*given).number
 
@@ -330,7 +330,7 @@ def test_a_line_that_came_in_without_its_other_side_is_not_doubled(
     one = f"{first},交易日,借方金额,贷方金额,余额,收(付)方名称,收(付)方账号\n{OWN},{day},25,,975,供电局,75590001\n"
     read = statement_file.read(one.encode(), day, None, None, {"收(付)方账号": "", **told})
     ready = statement_file.ready(bank.account, one.encode(), read.statements)
-    with act() as now:
+    with begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
     both = f"{one}{OWN},{day},25,,950,供电局,75590001\n".encode()
     assert statement_file.known(bank.account, statement_file.read(both, day, None, None).statements) == 1

@@ -29,7 +29,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -115,7 +115,7 @@ def test_so_is_one_that_lets_a_contributor_be_paid_again(bank: Bank, is_named: b
 
 
 def confirms(bank: Bank) -> None:
-    with act() as now:
+    with begin_write() as now:
         payment = projects.payment(bank.project.id, 1)
         receipt_actions.confirm_receipt(bank.as_("contractor1"), bank.project, payment, now)
 
@@ -124,14 +124,14 @@ def test_what_the_firm_confirmed_is_not_called_back_while_an_order_waits_to_pay_
     code = f"{bank.paid_advance().code}-P1"
     ordered(bank, [code])
     not_paid(bank, 1, code)
-    with act() as now:
+    with begin_write() as now:
         order_actions.make_order(bank.as_("finance"), bank.place, [code], now)
     bring(bank, (-4_000, code), (4_000, "某人"))
     confirms(bank)
     choice = f"{match_actions.RETURN_OF}{code}"
     assert "被银行退回" not in reads(bank, "statements/2/1")
     line = statement_queries.line(bank.place.id, 2, 1).line
-    with refused("not_equal"), act() as now:
+    with refused("not_equal"), begin_write() as now:
         match_actions.settle(bank.as_("finance"), bank.place, bank.account, line, choice, "见回单", now)
     bring(bank, (-4_000, f"再付 {code}"))
     says(bank, "2/1", what=choice)
@@ -222,7 +222,7 @@ def test_what_went_out_before_an_order_was_made_is_no_red_flag_for_being_as_much
 
 def test_a_second_payment_is_a_red_flag_though_its_account_was_entered_again(bank: Bank) -> None:
     code = ordered_anew(bank)
-    with act() as now:
+    with begin_write() as now:
         details = Details(OWN, "工商银行深圳莲花支行")
         account_actions.open_account(bank.as_("finance"), bank.place, "莲花社区居委会", details, now)
     bring(bank, (-4_000, f"再付 {code}"), (-4_000, name(1)))
@@ -371,7 +371,7 @@ def test_what_its_firm_confirmed_is_not_ordered_again_whatever_is_said_of_its_li
     bank: Bank, is_sent: bool
 ) -> None:
     code, finance = f"{bank.paid_advance().code}-P1", bank.as_("finance")
-    with act() as now:
+    with begin_write() as now:
         order = order_actions.make_order(finance, bank.place, [code], now)
         if is_sent:
             order_actions.send_order(finance, bank.place, order, now)
@@ -381,7 +381,7 @@ def test_what_its_firm_confirmed_is_not_ordered_again_whatever_is_said_of_its_li
     if is_sent:
         not_paid(bank, 1, code)
     else:
-        with act() as now:
+        with begin_write() as now:
             order_actions.call_off(finance, bank.place, queries.order(bank.place.id, 1), "没有交", now)
     says(bank, "1/1", what="other_money")
     with refused("paid_by_bank"):

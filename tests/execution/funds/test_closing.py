@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import refused
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ def carrying(inside: Flask, clock: ManualClock, founded: Founded) -> int:
 
 
 def ended(founded: Founded, cycle_id: int, clock: ManualClock) -> None:
-    with act() as now:
+    with begin_write() as now:
         closing_actions.end_year(cycles.by_id(cycle_id), founded.actor("officer", now), now)
 
 
@@ -70,7 +70,7 @@ class TestCarryOver:
     QUARTER = Money.yuan(500_000)
 
     def test_the_years_end_says_so(self, carrying: int, clock: ManualClock, client: Client) -> None:
-        with act() as now:
+        with begin_write() as now:
             standing.cycle_ended(cycles.by_id(carrying), CLOCK_ACTOR, now)
         assert "按实施细则的比例结转下年" in client.get("/log/QH/entries").text
 
@@ -128,7 +128,7 @@ class TestClosing:
         """¥18,000 resolved, ¥16,000 contracted, ¥10,000 paid of which ¥300 kept back, ¥6,000 left over."""
         works.to_execution(advance=0).verified(1, 2)
         works.paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
-        with act() as now:
+        with begin_write() as now:
             closing_actions.end_year(works.cycle, works.as_("officer"), now)
         return works
 

@@ -19,7 +19,7 @@ from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 from support.founded import PASSWORD
 from support.plain_sql import refused
@@ -32,13 +32,13 @@ ORDER, LIFTED = "（2026）粤0304执保58号", "（2026）粤0304执保58号之
 
 
 def asked(works: Works, owner: SubjectRow | None = None, order: str = ORDER) -> int:
-    with act() as now:
+    with begin_write() as now:
         owner = owner or works.cycle.subject
         return freeze_actions.ask(works.as_("district"), works.cycle, owner, "court", order, now).number
 
 
 def step(works: Works, act_: str, number: int, by: str = "finance") -> None:
-    with act() as now:
+    with begin_write() as now:
         row: MoneyFreeze = freezes.one(works.cycle_id, number).freeze
         getattr(freeze_actions, act_)(works.as_(by), works.cycle, row, now)
 
@@ -50,7 +50,7 @@ def frozen(works: Works, owner: SubjectRow | None = None) -> int:
 
 
 def thawed(works: Works, number: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         row = freezes.one(works.cycle_id, number).freeze
         freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, LIFTED, now)
     step(works, "thaw", number)
@@ -75,7 +75,7 @@ def test_a_projects_money_stays_until_two_offices_let_it_go(works: Works) -> Non
     assert not any(ORDER in words for words in stopped())
     step(works, "confirm", number)
     assert any(ORDER in words for words in stopped())
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(
             works.as_("worker1"), works.project, projects.payment(works.project.id, which), now
         )
@@ -86,7 +86,7 @@ def test_a_projects_money_stays_until_two_offices_let_it_go(works: Works) -> Non
 
 
 def release(works: Works, which: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         request = projects.payment(works.project.id, which)
         payment_actions.release_payment(works.as_("finance"), works.project, request, now)
 
@@ -158,7 +158,7 @@ def test_the_database_keeps_it(works: Works) -> None:
     refused("money_freeze_steps", "UPDATE money_freeze SET state = 'thawed'")
     refused("money_freeze_fixed", "UPDATE money_freeze SET document = 'x'")
     refused("money_freeze_no_delete", "DELETE FROM money_freeze")
-    with act() as now:
+    with begin_write() as now:
         row = freezes.one(works.cycle_id, number).freeze
         freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, LIFTED, now)
     refused("thawed_by_two", "UPDATE money_freeze SET state = 'thawed', thawed_by = thaw_asked_by")

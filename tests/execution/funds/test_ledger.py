@@ -23,8 +23,8 @@ from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server import scheduler
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import sql
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ POOL, VARIATION, URGENT = Money.yuan(2_000_000), Money.yuan(100_000), Money.yuan
 
 def frozen(works: Works) -> SimpleNamespace:
     """A round that froze with the pack's whole budget."""
-    with act() as now:
+    with begin_write() as now:
         community = works.founded.place()
         subject = journal.new_subject("round", "R1", community.id, community.path, works.cycle_id)
         budget = works.cycle.pack.round_budget()
@@ -62,7 +62,7 @@ def test_a_frozen_round_reserves_its_whole_budget_and_a_void_gives_it_back(works
     round_ = frozen(works)
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
     assert queries.balance(works.cycle_id, "pool") == Money(0)
-    with act() as now:
+    with begin_write() as now:
         calls.emit("round_voided", "round", round_, works.as_("moderator"), now)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
     assert queries.balance(works.cycle_id, "pool") == Pack().round_budget()
@@ -85,10 +85,10 @@ def test_the_rest_waits_for_d3(works: Works) -> None:
 
 def test_the_rest_goes_back_once_d3_is_over_and_nobody_waits(works: Works) -> None:
     frozen(works)
-    with act() as now:
+    with begin_write() as now:
         cycle = works.cycle
         notice_actions.post_notice(
-            works.as_("officer"), "D3", cycle.subject, [cycle.ref], say("决议公开"), now, facts={}
+            works.as_("officer"), "D3", cycle.subject, [cycle.ref], build_message("决议公开"), now, facts={}
         )
     works.pass_days(3)
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
@@ -98,7 +98,7 @@ def test_the_rest_goes_back_once_d3_is_over_and_nobody_waits(works: Works) -> No
 
 
 def test_when_a_cycle_ends_everything_returns(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         closing_actions.end_year(works.cycle, works.as_("officer"), now)
     held = queries.balances_by_kind(works.cycle_id)
     assert held["returned"] == POOL
@@ -106,7 +106,7 @@ def test_when_a_cycle_ends_everything_returns(works: Works) -> None:
 
 
 def test_nothing_is_spent_that_is_not_there(works: Works) -> None:
-    with pytest.raises(Refused) as refused, act() as now:
+    with pytest.raises(Refused) as refused, begin_write() as now:
         actions.reserve(works.as_("officer"), works.cycle.subject, POOL, now)
     assert refused.value.refusal.code == "not_enough_money"
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
@@ -260,12 +260,12 @@ def test_reconcile_names_what_is_wrong(works: Works) -> None:
 def test_the_clock_takes_no_budget_that_was_reserved_since_it_looked(works: Works) -> None:
     due = Due(f"{works.cycle_id}:0", works.now)
     frozen(works)
-    with pytest.raises(Refused, match="wrong_state"), act() as now:
+    with pytest.raises(Refused, match="wrong_state"), begin_write() as now:
         jobs.release_rest(due, now)
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
 
 
 def test_with_nothing_reserved_giving_the_rest_back_does_nothing(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         jobs.release_rest(Due(f"{works.cycle_id}:0", works.now), now)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)

@@ -19,7 +19,7 @@ from micro_projects.execution.funds.pledges.actions import Terms
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 from support.founded import PASSWORD
 from support.plain_sql import refused
@@ -55,13 +55,13 @@ class TestSplit:
 
 
 def agreed(works: Works, yuan: int, name: str = "莲花药店", party: str = "organisation") -> int:
-    with act() as now:
+    with begin_write() as now:
         terms = Terms(party, name, Money.yuan(yuan), "", f"莲社出资{name}")
         return pledge_actions.agree(works.as_("worker1"), works.project.subject, terms, now).number
 
 
 def arrived(works: Works, number: int, yuan: int) -> None:
-    with act() as now:
+    with begin_write() as now:
         money = Money.yuan(yuan)
         pledge_actions.contribute(works.as_("finance"), works.project.subject, number, money, "回单1", now)
 
@@ -114,7 +114,7 @@ class TestPledges:
         number = agreed(works, 500)
         arrived(works, number, 500)
         works.terminating()
-        with act() as now:
+        with begin_write() as now:
             termination_actions.terminate(works.as_("officer"), works.project, now)
         assert held(works) == {number: 0}
         assert queries.balance(works.project.id, "committed") == ZERO
@@ -123,12 +123,12 @@ class TestPledges:
         works.born().registered().procuring().quoted()
         number = agreed(works, 500)
         assert refusal(lambda: arrived(works, number, 501)) == "over_pledged"
-        with act() as now:
+        with begin_write() as now:
             pledge_actions.end(works.as_("worker1"), works.project.subject, number, "不出了", now)
         assert refusal(lambda: arrived(works, number, 1)) == "pledge_ended"
         other = agreed(works, 500)
         arrived(works, other, 1)
-        with pytest.raises(Refused) as late, act() as now:
+        with pytest.raises(Refused) as late, begin_write() as now:
             pledge_actions.end(works.as_("worker1"), works.project.subject, other, "不出了", now)
         assert late.value.refusal.code == "money_arrived"
         works.awarded().contracted()
@@ -146,7 +146,7 @@ class TestPledges:
         number = agreed(works.born(), 6_000)
 
         def record(reference: str) -> None:
-            with act() as now:
+            with begin_write() as now:
                 by, project = works.as_("finance"), works.project.subject
                 pledge_actions.contribute(by, project, number, Money.yuan(500), reference, now)
 

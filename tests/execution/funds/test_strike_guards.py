@@ -17,7 +17,7 @@ from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import refused, sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
@@ -119,7 +119,7 @@ def paid_back(bank: Bank) -> int:
 
 def order(bank: Bank, which: int) -> None:
     """One of the refunds: the first is of the signing, the last of the repayment."""
-    with act() as now:
+    with begin_write() as now:
         refunds = [one.code for one in bank_queries.to_order(bank.place.path) if "-R" in one.code]
         order_actions.make_order(bank.as_("finance"), bank.place, [refunds[which]], now)
 
@@ -130,7 +130,7 @@ def test_the_database_strikes_no_share_while_it_is_ordered(bank: Bank) -> None:
     order(bank, -1)
     by_plain_sql(bank, first, first + 1)
     refused("posting_struck", BACK, number=first + 1)
-    with act() as now:
+    with begin_write() as now:
         made = db.session.query(PaymentOrder).one()
         order_actions.call_off(bank.as_("finance"), bank.place, made, "列错了", now)
     sql(BACK, number=first + 1)

@@ -35,7 +35,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.ops import migrations
 from micro_projects.supervision.audits.flags import money_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import published_schemas as schemas
 from support.ballot import stamp
 
@@ -189,7 +189,7 @@ def test_what_the_bank_shows_is_not_struck(bank: Bank) -> None:
     arrived(bank, agreed(bank, 500), 500)
     press(bank, "finance", "new")
     bank.imported(csv_of([Entry(bank.today(), Money.yuan(500), "莲花药店")], Money.yuan(9_000)))
-    with act() as now:
+    with begin_write() as now:
         (row,) = statement_queries.undecided_of([bank.account.id])
         key = f"{bank.cycle.code}:{queries.of_cycle(bank.cycle_id)[0].first.posting.number}"
         match_actions.settle(bank.as_("finance"), bank.place, bank.account, row.line, key, "出资", now)
@@ -242,7 +242,7 @@ def test_a_repayment_is_not_struck_while_a_contributors_share_of_it_is_ordered(b
     ProjectPages(bank).press("finance", "/reclaim")
     test_refunds.enter(bank)
     test_refunds.confirm(bank)
-    with act() as now:
+    with begin_write() as now:
         share = bank_queries.to_order(bank.place.path)[-1]
         order_actions.make_order(bank.as_("finance"), bank.place, [share.code], now)
     assert "已经列入付款单" in press(bank, "finance", "new", 409)
@@ -324,13 +324,13 @@ def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(b
     assert [one.line.amount for one in explain_queries.foreign(bank.place)] == [Money.yuan(70)]
 
     def said(choice: str) -> list[bool]:
-        with act() as now:
+        with begin_write() as now:
             rows = statement_queries.undecided_of([bank.account.id])
             (line,) = (row.line for row in rows if row.line.amount == Money.yuan(500))
             match_actions.settle(bank.as_("finance"), bank.place, bank.account, line, choice, "看过回单", now)
         pages = (f"{MONEY}/strikes", f"{MONEY}/strikes/{number}")
         found = ["银行却有同额进账" in read(bank, "", page) for page in pages]
-        with act() as now:
+        with begin_write() as now:
             match_actions.undo_match(bank.as_("finance"), bank.place, line, "再看看", now)
         return found
 
@@ -350,7 +350,7 @@ def test_it_stays_a_difference_of_the_month_and_a_red_flag(bank: Bank) -> None:
     days = (bank.today(), bank.today() + timedelta(days=61))
     bank.pass_days(62)
     bank.imported(csv_of([Entry(day, Money.yuan(500), "某人") for day in days], Money.yuan(9_000)))
-    with act() as now:
+    with begin_write() as now:
         by = bank.as_("finance")
         for row in statement_queries.undecided_of([bank.account.id]):
             match_actions.settle(by, bank.place, bank.account, row.line, "other_money", "别的事", now)
@@ -373,7 +373,7 @@ def test_a_reason_that_is_withheld_in_the_log_is_not_on_its_own_page_either(bank
         ("money.strike", f"{MONEY}/strikes/{newest(bank)}", WHY),
     ):
         assert why in read(bank, "", page)
-        with act() as now:
+        with begin_write() as now:
             entry = db.session.query(LogEntry).filter_by(kind=kind).one()
             log = db.session.get_one(Log, entry.log_id)
             row = redactions.request(

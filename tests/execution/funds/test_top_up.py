@@ -10,7 +10,7 @@ import sqlalchemy as sa
 
 from makers.projects import Works
 from makers.visits import Visits
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places.queries import place
 from micro_projects.cycles.rules import MACHINE
@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 from support.founded import PASSWORD
 from support.plain_sql import refused
@@ -37,13 +37,13 @@ AMOUNT, DOCUMENT = Money.yuan(30_000), "青财预〔2026〕12号"
 
 
 def recorded(works: Works, by: str = "district", document: str = DOCUMENT) -> int:
-    with act() as now:
+    with begin_write() as now:
         row = top_up_actions.record(works.as_(by), works.cycle, AMOUNT, document, "汛期抢修较多", now)
         return row.number
 
 
 def confirm(works: Works, number: int, by: str = "finance") -> None:
-    with act() as now:
+    with begin_write() as now:
         top_up_actions.confirm(works.as_(by), works.cycle, top_ups.one(works.cycle_id, number), now)
 
 
@@ -73,7 +73,7 @@ def test_the_same_office_does_not_confirm_and_no_document_counts_twice(works: Wo
     with pytest.raises(Refused) as refusal:
         recorded(works, "finance")
     assert refusal.value.refusal.code == "document_known"
-    with act() as now:
+    with begin_write() as now:
         top_up_actions.decline(works.as_("district"), works.cycle, top_ups.one(works.cycle_id, number), now)
     again = recorded(works, "finance")
     confirm(works, again, "district")
@@ -159,8 +159,8 @@ def test_the_database_keeps_it(works: Works) -> None:
 
 def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
     path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{recorded(works)}"
-    with act() as now:
-        move(works.cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
+    with begin_write() as now:
+        apply_transition(works.cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
     assert desk(works.as_("finance"), works.now) == []
     people = Visits(works.app, works.clock)
     page = people.opens("finance", path)
@@ -171,7 +171,7 @@ def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
 
 def test_a_colleague_of_the_same_office_is_not_asked_to_confirm(works: Works) -> None:
     path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{recorded(works, 'finance')}"
-    with act() as now:
+    with begin_write() as now:
         since = works.today() - timedelta(days=1)
         give_role(works.as_("admin"), place("FT"), works.as_("officer2").id, "finance", since, None, now)
     people = Visits(works.app, works.clock)

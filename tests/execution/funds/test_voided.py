@@ -23,8 +23,8 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.voting import jobs
 from micro_projects.voting.results import actions as results
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support import voids
 from support.kept import kept
 from support.voting import Story
@@ -44,7 +44,7 @@ def held(year: Story, *kinds: str) -> list[int]:
 
 def ruled(year: Story, code: str, approved: bool, who: str = "district") -> None:
     decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
-    with act() as now:
+    with begin_write() as now:
         ruling = decision_actions.Ruling(approved, "〔2026〕2号", now.date(), "权属", ground="title")
         decide(year.actor(who), proposals.by_code(code), ruling, now)
 
@@ -62,7 +62,7 @@ def voided(year: Story) -> list[str]:
     year.to(notice.gate_unconfirmed_at)
     voids.approve(year, a)
     ruled(year, b, False, "officer")
-    with act() as now:
+    with begin_write() as now:
         decision_actions.asked(proposals.by_code(b).id, True, year.actor("moderator"), now)
     voids.uphold(year, objection)
     return codes
@@ -78,7 +78,7 @@ def test_it_is_committed_or_goes_back_whenever_the_district_decides(
     if early:
         ruled(year, b, approved)
     year.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         asked = results.ask_void(year.actor("council01"), year.round, "channel", "有问题。", now)
         results.consent_void(year.actor("district"), year.round, asked, now)
         results.void_decided(year.actor("moderator"), year.round, True, now)
@@ -101,9 +101,9 @@ def test_the_log_says_what_stays(year: Story) -> None:
 
 def test_the_urgent_reserve_is_free_where_an_earlier_release_gave_the_whole_budget_back(year: Story) -> None:
     voided(year)
-    with act() as now:
+    with begin_write() as now:
         rest = [("reserved", "pool", Money.yuan(40_000))]
-        words = say(actions.VOIDED, amount=Money.yuan(40_000))
+        words = build_message(actions.VOIDED, amount=Money.yuan(40_000))
         actions.post(year.actor("officer"), "release", year.round.subject, rest, words, now)
     assert hooks.urgent_available(year.cycle.id) == Money.yuan(5_000)
 
@@ -133,7 +133,7 @@ def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(yea
     voids.take_up_last(year, objection := voids.object_to(year, notice, b))
     year.to(notice.gate_unconfirmed_at)
     ruled(year, a, False, "officer")
-    with act() as now:
+    with begin_write() as now:
         decision_actions.asked(proposals.by_code(a).id, True, year.actor("moderator"), now)
     voids.uphold(year, objection)
     year.pass_days(1)
@@ -165,20 +165,20 @@ def overshot(year: Story, *, with_district: bool = True) -> tuple[list[str], Obj
     voids.approve(year, a)
     ruled(year, b, not with_district, "officer")
     if with_district:
-        with act() as now:
+        with begin_write() as now:
             decision_actions.asked(proposals.by_code(b).id, True, year.actor("moderator"), now)
     return codes, objection
 
 
 def stop(year: Story, document: str = "执保58号") -> MoneyFreeze:
-    with act() as now:
+    with begin_write() as now:
         row = freezes.ask(year.actor("district"), year.cycle, year.cycle.subject, "court", document, now)
         freezes.confirm(year.actor("finance"), year.cycle, row, now)
     return row
 
 
 def lift(year: Story, row: MoneyFreeze) -> None:
-    with act() as now:
+    with begin_write() as now:
         freezes.ask_thaw(year.actor("district"), year.cycle, row, "执保58号之一", now)
         freezes.thaw(year.actor("finance"), year.cycle, row, now)
 
@@ -195,7 +195,7 @@ def test_what_goes_beyond_the_budget_is_kept_as_well(year: Story) -> None:
 @pytest.mark.parametrize("yuan", [10_000, 10_200])
 def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story, yuan: int) -> None:
     (_, _, c), objection = overshot(year, with_district=False)
-    with act() as now:
+    with begin_write() as now:
         row = top_ups.record(
             year.actor("district"), year.cycle, Money.yuan(yuan), "财〔2026〕9号", "追加", now
         )

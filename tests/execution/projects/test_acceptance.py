@@ -32,7 +32,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -41,7 +41,7 @@ pytestmark = pytest.mark.founded
 
 
 def refused(code: str, do: Callable[[Any], Any]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -117,7 +117,7 @@ def test_a_fault_needs_words_a_photo_and_a_deadline_within_the_pack(works: Works
     refused("nothing_ticked", lambda now: checking.tick(supervisor, works.project, {}, now))
     refused("no_such_part", lambda now: checking.tick(supervisor, works.project, {1: "failed"}, now))
     papers = len(acceptance_rules.listed("goods", ["", ""]))  # no photo shows that a paper is missing
-    with act() as now:
+    with begin_write() as now:
         checking.fail(supervisor, works.project, papers, Fault("没有保修卡"), now)
     assert works.items("failed") == [papers]
 
@@ -153,7 +153,7 @@ def test_the_officer_may_find_what_a_supervisor_let_pass(works: Works) -> None:
     finished(works).looked_at()
     officer, photo = works.as_("officer"), works.photo("officer")
     refused("reason_needed", lambda now: checking.reject(officer, works.project, 2, Fault("", photo), now))
-    with act() as now:
+    with begin_write() as now:
         checking.reject(officer, works.project, 0, Fault("门口少一块砖", photo), now)
     assert works.project.state == "rectifying"
     refused(
@@ -184,12 +184,12 @@ def test_what_the_council_ended_is_not_accepted(works: Works) -> None:
 
 def test_no_variation_outlives_the_acceptance(works: Works) -> None:
     finished(works).looked_at(1).failed(1)
-    with act() as now:
+    with begin_write() as now:
         words = (queries.milestone(works.project.id, 1), Money(0), 5, False, "等配件")
         variation_actions.propose_variation(works.as_("worker1"), works.project, *words, now)
     works.rectified()
     refused("variation_open", _accept(works, works.hand_over()))
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     works.accepted()
 
@@ -201,7 +201,7 @@ def test_an_upheld_objection_brings_back_what_it_names(
     works: Works, outcome: str, state: str, listed: int
 ) -> None:
     finished(works).accepted()
-    with act() as now:
+    with begin_write() as now:
         found = notices.newest(works.project.id, "E3")
         assert found is not None
         calls("objection_upheld", "project", works.project.id, found[0], outcome, works.as_("officer2"), now)
@@ -222,7 +222,7 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
         lambda now: impressions.say_impression(resident, works.project, "很好", False, None, now),
     )
     works.verified(1, 2).asked_to_accept()
-    with act() as now:
+    with begin_write() as now:
         said = impressions.say_impression(resident, works.project, "晚上看不清台阶", True, None, now)
     refused(
         "not_listed",
@@ -233,7 +233,7 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
         lambda now: impressions.say_impression(resident, works.project, "好" * 201, False, None, now),
     )
     assert "answer_impression" in {what for what, _ in waits(works)}
-    with act() as now:
+    with begin_write() as now:
         impressions.answer_impression(works.as_("worker1"), works.project, said, "本周贴反光条", now)
     assert "answer_impression" not in {what for what, _ in waits(works)}
     refused(
@@ -249,8 +249,8 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
 def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     finished(works)
     taken, resident, project = files.prepare(BytesIO(picture())), works.as_("resident10"), works.project
-    with act() as now:
-        photo = files.keep(resident, taken, project.ref, project.place_id, project.path, "某某", now)
+    with begin_write() as now:
+        photo = files.attach_file(resident, taken, project.ref, project.place_id, project.path, "某某", now)
         impressions.say_impression(resident, project, "某某是骗子", True, photo.id, now)
         token = acceptance_queries.impressions(works.project.id, 0, 1)[0].standing.token
     path = f"/projects/{works.code}/acceptance"
@@ -259,11 +259,11 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     judged = review_queries.photo("impression", acceptance_queries.impressions(project.id, 0, 1)[0][0].id)
     assert judged is not None
     assert judged.token == taken.token
-    with act() as now:
+    with begin_write() as now:
         words = conduct.contributed(token)
         assert words is not None
         review_actions.report(works.as_("resident11"), words, "insult", "骂人", now)
-    with act() as now:
+    with begin_write() as now:
         review = review_queries.of_words("impression", words.said_id)
         assert review is not None
         review_actions.decide(works.as_("moderator"), review, True, "insult", "骂人", now)
@@ -281,6 +281,6 @@ def test_a_list_of_which_nothing_applies_is_not_cosigned(works: Works) -> None:
     supervisor, nothing = works.as_(SUPERVISOR), dict.fromkeys(works.items("waiting"), "not_applicable")
     refused("always_applies", lambda now: checking.tick(supervisor, works.project, nothing, now))
     assert works.items("waiting") == list(nothing)
-    with act() as now:
+    with begin_write() as now:
         checking.tick(supervisor, works.project, nothing | {3: "passed"}, now)
     assert "accept" in {what for what, _title in waits(works)}

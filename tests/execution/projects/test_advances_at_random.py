@@ -20,7 +20,7 @@ from makers.projects import Works
 from micro_projects import registry
 from micro_projects.execution.contracts.actions import contract
 from micro_projects.execution.procurement.actions import reinvite
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.rewind import Moment
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
@@ -31,10 +31,10 @@ SKIPPED = ("has no printed sheet", "cycle.carry without a motion of the council"
 
 def next_firm(works: Works) -> None:
     """The same one again, for ¥9,000, of which ¥2,000 are an advance."""
-    with act() as now:
+    with begin_write() as now:
         reinvite(works.as_("officer"), works.project, "余下的工作", now + timedelta(days=1), now)
     works.quoted(contractor1=9_000).awarded()
-    with act() as now:
+    with begin_write() as now:
         terms, parts = works.terms(9_000, 2_000), works.parts(((100, 7_000),))
         contract(works.as_("officer"), works.project, terms, parts, now)
     works.executing()

@@ -14,7 +14,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
 from micro_projects.web.optimistic_lock import CHANGED
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -104,7 +104,7 @@ def test_a_price_is_for_the_invitation_that_was_read(works: Works, visits: Visit
     if looked_through:
         tab = visits.presses("contractor2", tab, "/quote", **typed)
     works.quoted(contractor1=16_000)
-    with act() as now:
+    with begin_write() as now:
         more = ("座椅八张", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *more)
     again = told(visits, "contractor2", tab, "/quote", **typed)

@@ -29,8 +29,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -42,7 +42,7 @@ HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE, NEIGHBOUR = "resident02", "resident05", "r
 
 def merged_in(works: Works, login: str) -> Works:
     part = works.draft(replace(TEXT, title="路口加一排座椅"), login)
-    with act():
+    with begin_write():
         part.merged_into_id = works.project.proposal_id
     return works
 
@@ -57,7 +57,7 @@ def test_they_are_neither_asked_nor_let_to_check_a_payment(works: Works, pages: 
         assert ("verify" in buttons(pages, login)) is (login == NEIGHBOUR)
     request = queries.payment(works.project.id, 1)
     for login in (HOUSEMATE, COAUTHOR, THEIR_HOUSEMATE):
-        with pytest.raises(Refused, match="has_interest"), act() as now:
+        with pytest.raises(Refused, match="has_interest"), begin_write() as now:
             payment_actions.verify_payment(works.as_(login), works.project, request, now)
 
 
@@ -71,10 +71,10 @@ def test_where_a_whole_office_lives_with_the_author_another_is_asked_for(
 ) -> None:
     works.to_execution().requested("advance", 4_000)
     holds(works, HOUSEMATE, "finance")
-    with act() as now:
+    with begin_write() as now:
         holding = db.session.query(RoleHolding).filter_by(person_id=works.as_("finance").id).one()
         holding.until_on = works.today() - timedelta(days=1)
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, 1)
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
     assert db.session.query(Letter).filter_by(person_id=works.as_("admin").id, msgid=ALL_APART).count() == 1
@@ -86,7 +86,7 @@ def test_they_are_neither_asked_nor_let_to_quote(works: Works, pages: ProjectPag
     merged_in(works.born(), COAUTHOR)
     for n, login in enumerate(logins, 4):
         holds(works, login, "contractor")
-        with act() as now:
+        with begin_write() as now:
             firm_actions.register_contractor(works.as_(login), works.firm(n), now)
     works.procuring()
     for login in logins:
@@ -98,14 +98,14 @@ def test_they_are_neither_asked_nor_let_to_quote(works: Works, pages: ProjectPag
         ]
         assert {bool(one) for one in asked} == {login == NEIGHBOUR}
     for login in logins[:-1]:
-        with pytest.raises(Refused, match="own_proposal"), act() as now:
+        with pytest.raises(Refused, match="own_proposal"), begin_write() as now:
             procurement_actions.quote(works.as_(login), works.project, Money.yuan(9_000), 20, "", now)
 
 
 def speaks_for_the_first_firm(works: Works, login: str) -> int:
     holds(works, login, "contractor")
     one = firm(works, 1)
-    with act() as now:
+    with begin_write() as now:
         change = speaker_actions.propose(works.as_("officer"), one, login, "有书面委托", now)
         speaker_actions.confirm(works.as_("finance"), one, change.id, now)
     return one.id
@@ -115,7 +115,7 @@ def speaks_for_the_first_firm(works: Works, login: str) -> int:
 def test_a_firm_they_came_to_speak_for_is_not_awarded(works: Works, login: str) -> None:
     merged_in(works.born(), COAUTHOR).registered().procuring().quoted()
     theirs = speaks_for_the_first_firm(works, login)
-    with pytest.raises(Refused, match="own_proposal"), act() as now:
+    with pytest.raises(Refused, match="own_proposal"), begin_write() as now:
         award_actions.award(works.as_("officer"), works.project, theirs, "报价合理", now)
 
 
@@ -128,8 +128,10 @@ def test_nor_do_they_come_to_speak_for_its_contractor(works: Works) -> None:
 
 def test_a_letter_sent_in_its_earlier_words_still_reads_in_english(works: Works) -> None:
     words = "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
-    with act() as now:
-        inbox.send([works.as_("admin").id], say(words, title="座椅", holder="财务"), "/", now)
+    with begin_write() as now:
+        inbox.send_notification(
+            [works.as_("admin").id], build_message(words, title="座椅", holder="财务"), "/", now
+        )
     page = Visits(works.app, works.clock).browser("admin").get("/letters", headers={"Accept-Language": "en"})
     assert "Everyone in that role" in page.text
 
@@ -140,12 +142,12 @@ def test_a_firm_they_speak_for_is_not_given_a_mending(works: Works, login: str) 
     left_unmended(merged_in(works, COAUTHOR))
     holds(works, login, "contractor")
     theirs = firm(works, 2)
-    with act() as now:
+    with begin_write() as now:
         change = speaker_actions.propose(works.as_("officer"), theirs, login, "有书面委托", now)
         speaker_actions.confirm(works.as_("finance"), theirs, change.id, now)
     (left,) = retention_queries.defects(works.project, 5)
     said = (left.defect.id, theirs, Money.yuan(100), "催了三次")
-    with pytest.raises(Refused, match="own_proposal") as refused, act() as now:
+    with pytest.raises(Refused, match="own_proposal") as refused, begin_write() as now:
         retention_actions.order_mending(works.as_("officer"), works.project, *said, now)
     assert refused.value.refusal is retention_actions.OF_AUTHOR
     form = Visits(works.app, works.clock).sees("officer", f"/projects/{works.code}/warranty/mend")
@@ -154,7 +156,7 @@ def test_a_firm_they_speak_for_is_not_given_a_mending(works: Works, login: str) 
 
 def test_a_firm_is_compared_with_the_author_of_a_merged_part(works: Works) -> None:
     merged_in(works.born(), COAUTHOR).registered(1)
-    with act() as now:
+    with begin_write() as now:
         said = works.firm(1, owner=people.secret(works.as_(COAUTHOR).id, "name"))
         firm_actions.register_contractor(works.as_("contractor1"), said, now)
     ties = tie_queries.with_overseers(works.project, firm(works, 1), works.now)

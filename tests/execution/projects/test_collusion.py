@@ -29,7 +29,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import may
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.databases import Databases
 from support.rewind import Moment
 
@@ -59,9 +59,9 @@ class Ring:
         for login in logins:
             who = works.as_(login)
             for role in set(roles) - BY_SEATS - who.roles:
-                with act() as now:
+                with begin_write() as now:
                     since = works.today()
-                    people_actions.hold(
+                    people_actions.add_role_holding(
                         works.as_("admin"), works.founded.community, who.id, role, since, None, now
                     )
         self.people = [works.as_(login) for login in logins]
@@ -92,7 +92,7 @@ class Ring:
 
     def _succeeds(self, do: Try, by: Actor, n: int) -> bool:
         try:
-            with act() as now:
+            with begin_write() as now:
                 do(self.works, by, now, n)
         except Refused:
             return False

@@ -213,12 +213,12 @@ def test_steps_states_and_gates(works: Works) -> None:
 def test_no_contract_before_e1_whatever_was_written(works: Works) -> None:
     from micro_projects.execution.procurement import award_actions as procurement_award_actions
     from micro_projects.execution.project import queries
-    from micro_projects.web.transactions import act
+    from micro_projects.web.transactions import begin_write
 
     works.born().registered().procuring().quoted()
     firm = queries.contractor_of(works.as_("contractor1").id)
     assert firm is not None
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
     sql(
         "INSERT INTO contract (project_id, contractor_id, award_id, number, amount, advance, retention, penalty, "

@@ -31,7 +31,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.oversight.findings import actions as findings
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import refused
 
 if TYPE_CHECKING:
@@ -45,14 +45,14 @@ def replaced(works: Works, *, fault: bool = True) -> None:
 
 
 def invited(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.reinvite(
             works.as_("officer"), works.project, "余下工作", now + timedelta(days=1), now
         )
 
 
 def quotes(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.quote(works.as_("contractor1"), works.project, Money.yuan(9_000), 9, "", now)
 
 
@@ -65,12 +65,12 @@ def test_a_credit_code_checks_itself() -> None:
 def test_who_quoted_stays_the_same_firm(works: Works) -> None:
     """A suspension, a contract and what is paid follow the code: nobody hands them on, or leaves them behind."""
     works.born().registered(1)
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor1"), works.firm(1, credit_code=credit(7)), now)
     works.procuring().quoted()
     with pytest.raises(Refused, match="code_fixed"):
         works.registered(1)
-    with act() as now:
+    with begin_write() as now:
         renamed = works.firm(1, credit_code=credit(7), name="青禾新名称工程有限公司")
         firm_actions.register_contractor(works.as_("contractor1"), renamed, now)
 
@@ -110,13 +110,13 @@ def test_the_firm_objects_and_somebody_else_finds_it_right(works: Works, client:
     replaced(works)
     newest = notices.newest(works.project.id, "E7")
     assert newest is not None
-    with act() as now:
+    with begin_write() as now:
         said = Said(works.project.ref, "停工是因为小区停电，不是我们的原因。")
         made = objection_actions.file_objection(works.as_("contractor1"), newest[0], said, now)
     assert made.handler_id == works.as_("officer2").id  # the officer who replaced it took part
-    with act() as now:
+    with begin_write() as now:
         objection_deciding.acknowledge(works.as_("officer2"), made, now)
-    with act() as now:
+    with begin_write() as now:
         objection_deciding.decide(works.as_("officer2"), made, "substance", "供电部门证明属实。", now)
     works.pass_days(14)
     invited(works)
@@ -129,7 +129,7 @@ def test_evidence_that_is_not_true_puts_the_firm_on_notice_once(works: Works) ->
     for number in (1, 2):
         works.delivered(number)
         one = queries.milestone(works.project.id, number)
-        with act() as now:
+        with begin_write() as now:
             words = (False, "照片是另一个小区的", now)
             milestone_actions.inspect(works.as_(SUPERVISOR), works.project, one, *words, untrue=True)
     firm = queries.contractor(credit(1))
@@ -142,7 +142,7 @@ def cleared(works: Works) -> None:
     """The firm objects to its newest notice, and is found right."""
     visits = Objecting(works)
     notice = [one for one in notices.of_subject(works.project.id) if one.kind == "E7"][-1]
-    with act() as now:
+    with begin_write() as now:
         said = Said(works.project.ref, "不是我们的原因。")
         made = objection_actions.file_objection(works.as_("contractor1"), notice, said, now)
     visits.decides(visits.takes_up(f"/objections/{made.code}"), "substance")
@@ -158,7 +158,7 @@ def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: 
     def untrue() -> None:
         works.delivered(1)
         one = queries.milestone(works.project.id, 1)
-        with act() as now:
+        with begin_write() as now:
             words = (False, "照片是另一个小区的", now)
             milestone_actions.inspect(works.as_(SUPERVISOR), works.project, one, *words, untrue=True)
 
@@ -193,19 +193,19 @@ def test_a_firm_cleared_of_a_defect_goes_on_notice_for_a_later_one_alone(works: 
 
 def test_a_finding_that_is_reopened_is_no_later_defect(works: Works) -> None:
     warranty.finished(works)
-    with act() as now:
+    with begin_write() as now:
         defect = findings.raise_finding(works.as_("affairs"), works.project.subject, "defect", "断了", now)
         suspend(works.as_("officer"), works.project, "defect", "到期没有修好。", now)
     cleared(works)
     works.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
-    with act() as now:
+    with begin_write() as now:
         findings.send_back(works.as_("affairs"), defect, "还是断的", now)
     works.pass_days(20)
     warranty.given_to(ProjectPages(works), 2, 100)
     assert states() == ["void"]
-    with act() as now:
+    with begin_write() as now:
         findings.raise_finding(works.as_("affairs"), works.project.subject, "defect", "扶手松动", now)
     works.pass_days(20)
     warranty.given_to(ProjectPages(works), 2, 100)
@@ -215,7 +215,7 @@ def test_a_finding_that_is_reopened_is_no_later_defect(works: Works) -> None:
 def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Works) -> None:
     works.to_execution()
     for ground in ("false_evidence", "replaced"):
-        with act() as now:
+        with begin_write() as now:
             suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
     works.pass_days(21)
     made = firm_queries.suspensions(queries.contractor(credit(1)).id)
@@ -225,12 +225,12 @@ def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Wo
 @pytest.mark.each_database
 def test_a_letter_against_one_suspension_is_in_time_though_another_was_let_go(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         for ground in ("false_evidence", "replaced"):
             suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
     first, second = notices.of_subject(works.project.id)[-2:]
     works.clock.forward(second.gate_confirmed_at - works.clock.now())
-    with act() as now:
+    with begin_write() as now:
         confirm_letter_box(works.as_("worker2"), second, now)
     works.pass_days(0)
     visits = Objecting(works)
@@ -240,14 +240,14 @@ def test_a_letter_against_one_suspension_is_in_time_though_another_was_let_go(wo
 
 def test_and_so_it_is_while_its_correction_hangs(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         for ground in ("false_evidence", "replaced"):
             suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
     first, second = notices.of_subject(works.project.id)[-2:]
     visits = Objecting(works)
     visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
     works.clock.forward(second.gate_confirmed_at - works.clock.now())
-    with act() as now:
+    with begin_write() as now:
         confirm_letter_box(works.as_("worker2"), second, now)
     works.pass_days(0)
     visits.sends("worker2", visits.letter(first, works.project.code) + "/withdraw")
@@ -279,7 +279,7 @@ def test_the_database_keeps_a_suspension(works: Works) -> None:
 @pytest.mark.each_database
 def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works) -> None:
     works.to_execution().terminating().pass_days(12)
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     firm = queries.contractor(credit(1))
     record = firm_records.records([firm.id])[firm.id]
@@ -302,7 +302,7 @@ def test_what_is_overdue_and_not_done_counts_against_a_firm(works: Works, client
 
 def test_a_firm_that_only_said_its_side_did_nothing_in_time(works: Works, client: Client) -> None:
     works.to_execution().terminating()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     page = client.get(f"/contractors/{credit(1)}").text
     assert "按时完成" not in page
@@ -325,6 +325,6 @@ def test_a_firm_s_page_and_the_rates_count_the_same_answers(works: Works) -> Non
 
 @pytest.mark.each_database
 def test_a_firm_is_found_in_small_letters_too(works: Works, client: Client) -> None:
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor4"), works.firm(4, name="青禾LED照明公司"), now)
     assert "青禾LED照明公司" in client.get("/contractors?q=led").text

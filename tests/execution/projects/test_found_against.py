@@ -12,7 +12,7 @@ from micro_projects.execution.firms import records
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as findings
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -23,14 +23,14 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def found(works: Works, severity: str = "defect", payment: int | None = None) -> Finding:
-    with act() as now:
+    with begin_write() as now:
         about = works.project.subject
         return findings.raise_finding(works.as_("affairs"), about, severity, "不对", now, payment=payment)
 
 
 def refusal(works: Works, finding: Finding) -> str:
     said = (finding.id, firm(works, 2), Money.yuan(10), "催了三次")
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         retention_actions.order_mending(works.as_("officer"), works.project, *said, now)
     return caught.value.refusal.code
 
@@ -64,11 +64,11 @@ def test_only_a_defect_of_the_work_goes_to_another_firm(works: Works, pages: Pro
 def test_a_firm_that_answered_has_its_time_again(works: Works, pages: ProjectPages) -> None:
     finished(works)
     defect = found(works)
-    with act() as now:
+    with begin_write() as now:
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
     works.pass_days(20)
     assert refusal(works, defect) == "no_such_defect"
-    with act() as now:
+    with begin_write() as now:
         findings.send_back(works.as_("affairs"), defect, "还是松的", now)
     assert refusal(works, defect) == "contractor_has_time"
     works.pass_days(20)
@@ -79,14 +79,14 @@ def test_words_alone_do_not_keep_a_defect_from_another_firm(works: Works, pages:
     finished(works)
     defect = found(works)
     for _again in range(2):
-        with act() as now:
+        with begin_write() as now:
             findings.answer(works.as_("contractor1"), defect, "已经修好", now)
         works.pass_days(20)
-        with act() as now:
+        with begin_write() as now:
             findings.send_back(works.as_("affairs"), defect, "还是松的", now)
         assert refusal(works, defect) == "contractor_has_time"
     works.pass_days(20)
-    with act() as now:
+    with begin_write() as now:
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
         findings.send_back(works.as_("affairs"), defect, "还是松的", now)
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)

@@ -14,7 +14,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.indicators.queries import of_years
 from micro_projects.neighbourhood.indicators.rules import Figures
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -36,7 +36,7 @@ def test_a_milestone_that_was_never_done_was_not_done_in_time(works: Works) -> N
 @pytest.mark.each_database
 def test_a_milestone_that_is_sent_back_counts_once(works: Works) -> None:
     works.to_execution().delivered(1)
-    with act() as now:
+    with begin_write() as now:
         first = queries.milestone(works.project.id, 1)
         milestones.inspect(works.as_(SUPERVISOR), works.project, first, False, "扶手松动", now)
     assert in_time(works.verified(1)) == (1, 1)
@@ -44,10 +44,10 @@ def test_a_milestone_that_is_sent_back_counts_once(works: Works) -> None:
 
 def test_a_project_whose_acceptance_fell_is_not_in_use(works: Works) -> None:
     works.to_execution().verified(1, 2).accepted()
-    with act() as now:
+    with begin_write() as now:
         db.session.get_one(Proposal, works.project.proposal_id).submitted_at = now
     assert len(figures(works).days) == 1
-    with act() as now:
+    with begin_write() as now:
         found = notices.newest(works.project.id, "E3")
         assert found is not None
         calls(

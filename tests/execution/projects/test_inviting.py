@@ -15,7 +15,7 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.procurement import award_actions, keys
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED
 from micro_projects.execution.project import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -31,7 +31,7 @@ def test_after_more_money_firms_are_invited_once_more(works: Works, pages: Proje
     assert "已经邀请过两次" in pages.read("officer", "/procurement")
     pages.press("worker1", "/rescope", amount="3000", reason="没有单位愿意做，追加")
     pages.carried()
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     works.pass_days(14)
     assert "/reinvite" in pages.opens("officer", "/procurement").html
@@ -85,7 +85,7 @@ def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, p
     works.born().registered().procuring().terminating()
     works.pass_days(0)
     assert not keys.pairs().empty()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     works.pass_days(0)
     page = pages.read("contractor1", "/procurement")
@@ -97,7 +97,7 @@ def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, p
 
 def test_the_notice_of_an_award_that_fell_lets_nothing_go_on(works: Works) -> None:
     works.born().registered().procuring().quoted()
-    with act() as now:
+    with begin_write() as now:
         made = award_actions.award(works.as_("officer"), works.project, firm(works, 1).id, "报价合理", now)
         award_actions.cancel_award(works.as_("officer"), works.project, made, FIRM_SUSPENDED, now)
     works.pass_days(14)

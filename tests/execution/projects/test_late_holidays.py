@@ -19,7 +19,7 @@ from micro_projects.execution.settlement import reply_actions
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -37,7 +37,7 @@ def late(works: Works, what: str) -> bool:
 @pytest.mark.each_database
 def test_a_firm_is_not_replaced_unheard_for_a_day_that_became_a_holiday(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         made = replacement_actions.propose_replacement(
             works.as_("officer"), works.project, "停工", "contractor", now
         )
@@ -49,19 +49,19 @@ def test_a_firm_is_not_replaced_unheard_for_a_day_that_became_a_holiday(works: W
     assert "放假安排有变" in Visits(works.app, works.clock).sees("contractor1", "/letters")
     works.pass_days(5)
     assert late(works, "hear_firm")
-    with act() as now:
+    with begin_write() as now:
         replacement_actions.replace(works.as_("finance"), works.project, now)
 
 
 def test_the_council_waits_for_the_day_that_the_firm_gained(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         made = termination_actions.propose_termination(
             works.as_("worker1"), works.project, "停工", "contractor", now
         )
     lose_the_last_day(works, made.hear_until)
     assert calls("agenda_due", "project.terminate", works.founded.community, works.now) == []
-    with act() as now:
+    with begin_write() as now:
         termination_actions.say_its_side(works.as_("contractor1"), works.project, "下周复工", now)
     [due] = calls("agenda_due", "project.terminate", works.founded.community, works.now)
     assert "说明见项目页" in due.text.chinese()
@@ -71,14 +71,14 @@ def test_a_firm_still_answers_its_final_account(works: Works) -> None:
     lose_the_last_day(works, settlement_queries.draft(settling(works).project.id).due_at)
     refused("account_not_replied", settle(works))
     assert not late(works, "reply_account")
-    with act() as now:
+    with begin_write() as now:
         reply_actions.agree(works.as_("contractor1"), works.project, now)
 
 
 @pytest.mark.parametrize("step", ["replace_finance", "terminate_council", "settle"])
 def test_who_must_wait_for_the_firm_is_not_called_late_for_its_days(works: Works, step: str) -> None:
     (settling if step == "settle" else Works.to_execution)(works)
-    with act() as now:
+    with begin_write() as now:
         if step == "replace_finance":
             replacement_actions.propose_replacement(
                 works.as_("officer"), works.project, "停工", "nobody", now
@@ -119,16 +119,16 @@ def test_an_invitation_that_lost_a_day_is_not_the_last_one(works: Works, holiday
         firm = queries.contractor_of(works.as_("contractor1").id)
         award_actions.award(works.as_("officer"), works.project, firm.id, "只有一家", now)
 
-    with act() as now:
+    with begin_write() as now:
         invite(now)
         first = procurement_actions.earliest(works.project, now)
     holidays.last_day_off(first if holiday else first + timedelta(days=30))
     works.quoted(contractor1=70_000)
     if holiday:
         refused("quoting_cut_short", award)
-        with act() as now:
+        with begin_write() as now:
             invite(now)
         works.quoted(contractor1=70_000)
     refused("already_reinvited", invite)
-    with act() as now:
+    with begin_write() as now:
         award(now)

@@ -24,7 +24,7 @@ from micro_projects.execution.project.queries import payment
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ def test_who_lost_the_place_does_not_take_the_next_firms_money(works: Works, pag
     assert "/payments/new" not in pages.opens("contractor2").html
     row = retention_queries.mendings(works.project.id)[0][0]
     asked = ("mending", None, Money.yuan(300), (credit(2), "X2"))
-    with pytest.raises(Refused, match="not_payable"), act() as now:
+    with pytest.raises(Refused, match="not_payable"), begin_write() as now:
         payment_actions.request_payment(works.as_("contractor2"), works.project, *asked, now, mending=row)
     asks(pages, 3, 300)
     carries(works, "worker1", "verify")
@@ -97,7 +97,7 @@ def test_who_is_tied_to_the_firm_that_mends_neither_checks_nor_pays(
     works: Works, pages: ProjectPages, who: str, role: str
 ) -> None:
     finished(works)
-    with act() as now:
+    with begin_write() as now:
         said = works.firm(2, owner=people.secret(works.as_(who).id, "name"))
         firm_actions.register_contractor(works.as_("contractor2"), said, now)
     left_unmended(works)
@@ -127,7 +127,7 @@ def test_no_mending_is_paid_out_of_another_contracts_retention(works: Works, pag
     asks(pages, 2, 90)
     carries(works, "worker1", "verify")
     pages.press("finance", "/payments/3/reverse", cause="bank", reason="账号不符")
-    with act() as now:
+    with begin_write() as now:
         confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 3), now)
     assert "质保金账上只有¥0.00" in carries(works, "finance", "release", status=409)
 
@@ -154,7 +154,7 @@ def test_its_pay_that_the_bank_sent_back_is_not_the_contractors(works: Works, pa
     carries(works, "worker1", "verify")
     carries(works, "finance", "release")
     pages.press("finance", "/payments/4/reverse", cause="bank", reason="账号不符")
-    with act() as now:
+    with begin_write() as now:
         confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 4), now)
     told = db.session.scalars(sa.select(LogEntry.sentence).filter_by(kind="money.reverse")).one()
     assert told.endswith("钱还要付给代修的单位。")

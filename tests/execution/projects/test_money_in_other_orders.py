@@ -19,7 +19,7 @@ from micro_projects.execution.settlement.actions import settle
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -64,7 +64,7 @@ def test_the_year_waits_for_an_advance_though_an_earlier_one_was_late(
     works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().paid("advance", 4_000).replaced().pass_days(40)
-    with act() as now:
+    with begin_write() as now:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     next_contract(works, pages).paid("advance", 1_800, invoice="B-1").terminating()
     pages.press("officer", "/terminate")
@@ -116,7 +116,7 @@ def test_nor_from_what_the_firm_before_can_ask_for_again(works: Works, pages: Pr
     pages.press("contractor1", "/account/agree")
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/1/reverse/confirm")
-    with pytest.raises(Refused, match="work_unpaid"), act() as now:
+    with pytest.raises(Refused, match="work_unpaid"), begin_write() as now:
         settle(works.as_("finance"), works.project, "账目核对一致", now)
 
 
@@ -173,7 +173,7 @@ def test_what_comes_back_after_the_draft_does_not_raise_its_penalty(
         works.paid("milestone", 3_000, 1)
     else:
         works.pass_days(31)
-    with act() as now:
+    with begin_write() as now:
         made = settle(works.as_("finance"), works.project, "账目核对一致", now)
         assert (made.penalty, made.remainder) == (Money.yuan(500), Money.yuan(2_000))
     assert contracted(works) == Money.yuan(0 if asks else 3_000)

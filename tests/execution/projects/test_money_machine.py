@@ -35,7 +35,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import TABLE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.databases import Databases
 from support.rewind import Moment
 
@@ -136,7 +136,7 @@ class Purse(RuleBasedStateMachine):
         db.session.rollback()
         before = self.rows(TRACES)
         try:
-            with act() as now:
+            with begin_write() as now:
                 of = (
                     payment(self.works, n)
                     if name in ("project.release_payment", "project.confirm_reversal")
@@ -246,7 +246,7 @@ class Purse(RuleBasedStateMachine):
         """The council decides, if this is on its agenda."""
         due = calls("agenda_due", purpose, self.works.founded.community, self.works.now)
         if choice and any(one.subject.id == self.project for one in due):
-            with act() as now:
+            with begin_write() as now:
                 calls("motion_decided", purpose, self.project, choice, self.works.as_("moderator"), now)
 
     @rule(stands_still=st.booleans(), far=st.sampled_from((len(NEW_FIRM), len(NEW_FIRM), 3)))

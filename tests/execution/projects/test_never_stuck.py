@@ -33,7 +33,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 from support.people import People
 
@@ -110,18 +110,18 @@ def left_half_done(works: Works, days: int = 14) -> Works:
     """
     works.born().registered().procuring().quoted(contractor2=16_000).awarded("contractor2")
     works.contracted().executing()
-    with act() as now:
+    with begin_write() as now:
         first = queries.milestone(works.project.id, 1)
         milestone_actions.deliver(works.as_("contractor2"), works.project, first, "已完成", now)
     works.inspected(1)
-    with act() as now:
+    with begin_write() as now:
         first = queries.milestone(works.project.id, 1)
         milestone_actions.verify(works.as_("worker1"), works.project, first, True, "", now)
-    with act() as now:
+    with begin_write() as now:
         why = ("停工四十天", "nobody", now)
         replacement_actions.propose_replacement(works.as_("officer"), works.project, *why)
     works.pass_days(days)
-    with act() as now:
+    with begin_write() as now:
         replacement_actions.replace(works.as_("finance"), works.project, now)
     return works
 
@@ -130,7 +130,7 @@ def left_half_done(works: Works, days: int = 14) -> Works:
 def replaced(works: Works) -> Works:
     """Firm 1 does the rest for ¥11,800."""
     left_half_done(works)
-    with act() as now:
+    with begin_write() as now:
         rest = ("余下工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     works.quoted(contractor1=11_800).awarded().contracted(amount=11_800, advance=1_800).executing()
@@ -179,7 +179,7 @@ def test_a_replaced_firm_that_never_asks_stops_neither_account_nor_year(works: W
 def test_whoever_verifies_the_year_finds_it_exact(works: Works, tmp_path: Path) -> None:
     """With money left open for one firm, and a retention of ¥300 claimed by invoices that were used before."""
     finished_by_another(works).pass_days(400)
-    with act() as now:
+    with begin_write() as now:
         invoice = (credit(1), "")
         firm, amount = works.as_("contractor1"), Money.yuan(300)
         payment_actions.request_payment(firm, works.project, "retention", None, amount, invoice, now)
@@ -187,7 +187,7 @@ def test_whoever_verifies_the_year_finds_it_exact(works: Works, tmp_path: Path) 
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
-        with act() as now:
+        with begin_write() as now:
             do(works.as_(login), works.project, queries.payment(works.project.id, 4), now)
     works.pass_days(1)
     assert [found for check in (*checks.CHECKS, *ledger_checks.CHECKS) for found in check()] == []
@@ -221,7 +221,7 @@ def test_a_replaced_firm_s_quotation_and_record_say_what_happened(works: Works, 
     assert "异议成立" not in said
     assert "1个没有做完就换了单位" in said
     assert "100%按时" not in said
-    with act() as now:
+    with begin_write() as now:
         rest = ("余下工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     works.quoted(contractor1=11_210)
@@ -236,7 +236,7 @@ def test_a_firm_that_is_gone_does_not_keep_its_project_from_ending(works: Works)
     officer, pool = works.as_("officer"), ledger.balance(works.cycle_id, "pool")
 
     def terminate() -> None:
-        with act() as now:
+        with begin_write() as now:
             termination_actions.terminate(officer, works.project, now)
 
     with pytest.raises(Refused, match="work_unpaid"):
@@ -259,14 +259,14 @@ def test_a_firm_that_is_gone_does_not_keep_its_project_from_ending(works: Works)
 def test_an_advance_that_never_comes_back_does_not_keep_the_year_open(works: Works) -> None:
     """70 % of ¥4,000 were not earned. Once the year is over what comes back goes on to the treasury."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).terminating()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert asked_queries.is_unfinished(works.cycle_id)
     works.pass_days(limit(works, "reclaim") + 0.1)
     assert not asked_queries.is_unfinished(works.cycle_id)
     assert works.cycle.state == "ended"  # the clock saw it
     returned = ledger.balance(works.cycle_id, "returned")
-    with act() as now:
+    with begin_write() as now:
         termination_actions.record_reclaim(works.as_("finance"), works.project, now)
     assert ledger.balance(works.cycle_id, "pool") == Money(0)
     assert ledger.balance(works.cycle_id, "returned") == returned + Money.yuan(2_800)
@@ -276,14 +276,14 @@ def test_an_advance_that_never_comes_back_does_not_keep_the_year_open(works: Wor
 def test_who_is_asked_again_after_a_return_has_time_again(works: Works) -> None:
     """A request that goes back to a replaced firm leaves it as much time as it had."""
     replaced(works)
-    with act() as now:
+    with begin_write() as now:
         firm = works.as_("contractor2")
         first = queries.milestone_of(queries.contracts(works.project.id)[0].id, 1)
         _ask(works, firm, first, Money.yuan(3_000), now)
-    with act() as now:
+    with begin_write() as now:
         _ask(works, firm, None, Money.yuan(1_200), now)
     assert not _asks(works)
-    with act() as now:
+    with begin_write() as now:
         payment_actions.return_payment(
             works.as_("worker1"), works.project, queries.payment(works.project.id, 2), "发票写错", now
         )
@@ -304,7 +304,7 @@ def _ask(works: Works, firm: Any, milestone: Any, amount: Money, now: Any) -> No
 
 def test_a_firm_is_replaced_while_work_stands_still(works: Works, client: Client) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         until = works.today() + timedelta(days=30)
         pause_actions.suspend(works.as_("officer"), works.project, "单位失联，停工", until, now)
     people, base = People(client), f"/projects/{works.code}"
@@ -320,7 +320,7 @@ def test_a_firm_is_replaced_while_work_stands_still(works: Works, client: Client
 def test_a_reversal_waits_on_the_desk_of_whoever_may_confirm_it(works: Works, client: Client) -> None:
     """One finance officer says that money came back: nobody else in finance, so it is an officer's turn."""
     works.to_execution().paid("advance", 4_000)
-    with act() as now:
+    with begin_write() as now:
         one = queries.payment(works.project.id, 1)
         reversal_actions.propose_reversal(works.as_("finance"), works.project, one, "bank", "账号不符", now)
     people, line = People(client), "确认第1号付款已经冲回"

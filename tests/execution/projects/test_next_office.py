@@ -12,7 +12,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.execution import desk_queries
 from micro_projects.execution.ending import replacement_actions
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.terms import leaves, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -24,7 +24,7 @@ def checked(works: Works) -> None:
 
 
 def proposed(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         replacement_actions.propose_replacement(works.as_("officer"), works.project, "停工", "nobody", now)
 
 

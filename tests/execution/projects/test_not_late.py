@@ -16,7 +16,7 @@ from micro_projects.execution.settlement import claims
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -41,7 +41,7 @@ def test_no_contract_is_signed_or_waited_for_while_an_end_is_proposed(
     assert "还不能办：已有一项终止提议" in pages.read("officer")
     assert waited(works, "contract").due_at is None
     works.pass_days(40)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.terminate", works.project.id, "lose", works.as_("moderator"), now)
     wait = waited(works, "contract")
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
@@ -50,7 +50,7 @@ def test_no_contract_is_signed_or_waited_for_while_an_end_is_proposed(
 
 
 def checked(works: Works, number: int = 1) -> None:
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, number)
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
 
@@ -164,7 +164,7 @@ def test_nobody_is_late_to_terminate_while_a_payment_is_with_others(works: Works
     checked(works)
     works.pass_days(25)
     assert waited(works, "terminate_officer").due_at is None
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, 1)
         payment_actions.release_payment(works.as_("finance"), works.project, request, now)
     wait = waited(works, "terminate_officer")
@@ -174,13 +174,13 @@ def test_nobody_is_late_to_terminate_while_a_payment_is_with_others(works: Works
 @pytest.mark.parametrize("came_back", [False, True])
 def test_the_time_to_terminate_runs_again_once_a_reversal_is_decided(works: Works, came_back: bool) -> None:
     works.to_execution().paid("advance", 4_000).terminating()
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, 1)
         reversal_actions.propose_reversal(
             works.as_("finance"), works.project, request, "mistake", "付错", now
         )
     assert waited(works, "terminate_officer").due_at is None
-    with act() as now:
+    with begin_write() as now:
         known = works.as_("officer"), works.project, queries.payment(works.project.id, 1)
         if came_back:
             reversal_actions.confirm_reversal(*known, now)

@@ -17,7 +17,7 @@ from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.acceptance import impression_actions
 from micro_projects.extensions import db
 from micro_projects.server import scheduler
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import sql
 from support.statements import counted
 from support.terms import leaves, takes_office
@@ -26,7 +26,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 
 
 def acts_on_it(works: Works, login: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         said = impression_actions.say_impression(
             works.as_("resident10"), works.project, "不亮", True, None, now
         )
@@ -127,7 +127,7 @@ def test_nor_is_a_member_of_the_panel(works: Works) -> None:
     works.pass_days(2)
     made = objections.find(at.rpartition("/")[2]).objection
     for login in ("worker1", "affairs"):
-        with act() as now:
+        with begin_write() as now:
             lots.enter_number(works.as_(login), objections.lots(made)[0], "582", now)
     logins = select(Account.login).where(
         Account.person_id.in_([one.person_id for one in objections.panel(made)])

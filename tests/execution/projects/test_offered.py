@@ -16,15 +16,15 @@ from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 def holds(works: Works, login: str, role: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         person, place = works.as_(login).id, works.founded.community
-        people_actions.hold(works.as_("admin"), place, person, role, works.today(), None, now)
+        people_actions.add_role_holding(works.as_("admin"), place, person, role, works.today(), None, now)
 
 
 def offered(pages: ProjectPages, login: str, at: str, *tails: str) -> list[str]:
@@ -48,7 +48,7 @@ def test_a_payments_buttons_are_for_who_may_press_them(works: Works, pages: Proj
     assert "有利害关系" in pages.read("worker2", "/payments/1")
     tied(works, SUPERVISOR)
     assert buttons(pages, SUPERVISOR) == []
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(
             works.as_("worker1"), works.project, queries.payment(works.project.id, 1), now
         )
@@ -92,7 +92,7 @@ def test_the_author_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> 
         ]
 
     holds(works.born().registered(1), "resident01", "contractor")
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(works.as_("resident01"), works.firm(4), now)
     works.procuring()
     assert all(asked("contractor1"))
@@ -103,10 +103,10 @@ def test_the_author_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> 
 def test_nor_awarded_once_they_speak_for_a_firm_that_quoted(works: Works) -> None:
     holds(works.born().registered().procuring().quoted(), "resident01", "contractor")
     one = firm(works, 1)
-    with act() as now:
+    with begin_write() as now:
         change = speaker_actions.propose(works.as_("officer"), one, "resident01", "有书面委托", now)
         speaker_actions.confirm(works.as_("finance"), one, change.id, now)
-    with pytest.raises(Refused, match="own_proposal"), act() as now:
+    with pytest.raises(Refused, match="own_proposal"), begin_write() as now:
         award_actions.award(works.as_("officer"), works.project, one.id, "报价合理", now)
 
 
@@ -118,7 +118,7 @@ def test_a_firm_without_a_contract_is_not_asked_for_its_side(works: Works, pages
 @pytest.mark.each_database
 def test_a_worker_is_not_asked_to_answer_the_fault_they_named(works: Works) -> None:
     holds(works.to_execution().verified(1, 2).asked_to_accept(), "resident10", "worker")
-    with act() as now:
+    with begin_write() as now:
         impression_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
     for login, desk in (("resident10", []), ("worker1", ["answer_impression"])):
         assert [row.what for row in desk_queries.waiting_for(works.as_(login))] == desk

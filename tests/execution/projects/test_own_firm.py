@@ -18,7 +18,7 @@ from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.payments import advance_actions, reversal_actions
 from micro_projects.execution.project import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.statements import counted
 from support.terms import leaves, takes_office
@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 def owns(works: Works, login: str) -> Works:
     """The first firm says that somebody holds a part of it."""
-    with act() as now:
+    with begin_write() as now:
         said = works.firm(1, holders=(people.secret(works.as_(login).id, "name"),))
         firm_actions.register_contractor(works.as_("contractor1"), said, now)
     return works
@@ -42,10 +42,10 @@ def on_desk(works: Works, login: str) -> list[str]:
 @pytest.mark.parametrize("tie", [tied, owns])
 def test_its_account_is_confirmed_by_another(works: Works, tie) -> None:
     tie(works.to_execution(), "finance")
-    with act() as now:
+    with begin_write() as now:
         details = Details(NUMBERS[1], "建设银行深圳青禾支行")
         account = account_actions.enter_account(works.as_("contractor1"), name(1), details, now)
-    with refused("tied_to_firm"), act() as now:
+    with refused("tied_to_firm"), begin_write() as now:
         firm = bank_queries.served(credit(1), works.as_("finance"))
         account_actions.confirm_account(works.as_("finance"), firm, account, NUMBERS[1], "0000-1", now)
     visits, at = Visits(works.app, works.clock), f"/contractors/{credit(1)}/account"
@@ -64,9 +64,9 @@ def test_so_is_the_reversal_of_its_payment(works: Works, pages: ProjectPages, re
         works.replaced()
     pages.press("finance", "/payments/1/reverse", cause="mistake", reason="付错了")
     before = works.project, queries.payment(works.project.id, 1)
-    with refused("has_interest"), act() as now:
+    with refused("has_interest"), begin_write() as now:
         reversal_actions.confirm_reversal(works.as_("officer2"), *before, now)
-    with refused("has_interest"), act() as now:
+    with refused("has_interest"), begin_write() as now:
         reversal_actions.decline_reversal(works.as_("officer2"), *before, "没有到账", now)
     for login, asked in (("officer", True), ("officer2", False)):
         assert ("confirm_reversal" in on_desk(works, login)) is asked
@@ -109,7 +109,7 @@ def test_that_it_paid_its_advance_back_is_recorded_by_another(
         works.terminating()
         pages.press("officer", "/terminate")
     record = advance_actions.record_advance if replaced else termination_actions.record_reclaim
-    with refused("tied_to_firm"), act() as now:
+    with refused("tied_to_firm"), begin_write() as now:
         record(works.as_("worker2"), works.project, now)
     assert ["/reclaim" in pages.opens(who).html for who in ("finance", "worker2")] == [True, False]
     pages.press("finance", "/reclaim")
@@ -198,7 +198,7 @@ def test_where_nobody_may_confirm_its_speaker_another_is_asked_for(
     takes_office(works.founded, "resident10", "contractor", "FT")
     if not alone:
         takes_office(works.founded, "worker2", "finance", "FT")
-    with act() as now:
+    with begin_write() as now:
         firm = queries.contractor(credit(1))
         speaker_actions.propose(works.as_("officer"), firm, "resident10", "原经办人离职", now)
     assert ["再登记一位" in pages.letters(who) for who in ("admin", "officer")] == [alone, alone]

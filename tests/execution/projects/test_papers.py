@@ -20,7 +20,7 @@ from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.people import People
 from support.statements import counted
 
@@ -77,7 +77,7 @@ def test_papers_hold_on_for_the_next_invitation(works: Works, client: Client) ->
     base = f"/projects/{works.code}"
     People(client).as_("officer").post(f"{base}/procure", **invitation(works, drawing=DRAWING, bill=bill()))
     works.opened()
-    with act() as now:
+    with begin_write() as now:
         opens = max(procurement_actions.earliest(works.project, now), now + timedelta(days=1))
         procurement_actions.reinvite(works.as_("officer"), works.project, "再邀请", opens, now)
     papers = procurement_queries.papers_of(queries.procurement(works.project.id))

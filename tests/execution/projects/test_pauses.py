@@ -15,13 +15,13 @@ from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
 
 def suspended(works: Works, days: int = 20) -> Works:
-    with act() as now:
+    with begin_write() as now:
         until = works.today() + timedelta(days=days)
         pause_actions.suspend(works.as_("officer"), works.project, "雨季，边坡不能开挖", until, now)
     return works
@@ -41,7 +41,7 @@ def test_days_of_standing_still_are_added_to_every_date(works: Works) -> None:
     suspended(works).pass_days(15)
     works.pass_days(1)
     assert overdue(works) == []  # the second milestone's own day has passed meanwhile
-    with act() as now:
+    with begin_write() as now:
         pause_actions.resume(works.as_("officer"), works.project, "天晴", now)
     second = queries.milestone(works.project.id, 2)
     assert (second.due_on, second.planned_on) == (due + timedelta(days=16), due)
@@ -66,7 +66,7 @@ def test_a_suspension_past_its_end_is_public(works: Works) -> None:
 @pytest.mark.parametrize(("scope", "holder"), [(False, "街道专员"), (True, "居民议事会")])
 def test_a_variation_nobody_decides_is_public(works: Works, scope: bool, holder: str) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         one = queries.milestone(works.project.id, 2)
         words = (Money.yuan(100), 0, scope, "多一把椅子")
         variation_actions.propose_variation(works.as_("worker1"), works.project, one, *words, now)

@@ -10,7 +10,7 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -48,6 +48,6 @@ def test_it_reaches_finance(works: Works, client: Client) -> None:
 def test_only_about_a_payment_that_is_there(works: Works) -> None:
     works.to_execution().requested("advance", 4_000)
     about = db.session.get_one(SubjectRow, works.project.id)
-    with pytest.raises(Refused, match="no_such_part"), act() as now:
+    with pytest.raises(Refused, match="no_such_part"), begin_write() as now:
         actions.raise_finding(works.as_("auditor"), about, "serious", "没有这笔。", now, payment=7)
     assert not queries.of_payment(works.project.id, 7)

@@ -27,9 +27,9 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import asked_queries, queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.oversight.findings import actions as finding_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
@@ -37,7 +37,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 def refused(code: str, do: Callable[[Any], Any]) -> str:
     """`do(now)` inside an act is refused with `code`; what was said."""
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
     return str(caught.value.facts.get("conditions", ""))
@@ -58,7 +58,7 @@ def unmet(works: Works, number: int, login: str = "finance") -> list[str]:
 
 
 def verified(works: Works, number: int, login: str = "worker1") -> None:
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(
             works.as_(login), works.project, queries.payment(works.project.id, number), now
         )
@@ -83,7 +83,7 @@ def test_an_unchecked_request_is_not_paid(works: Works) -> None:
 def test_a_hold_alone_stops_a_payment(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
     verified(works, number)
-    with act() as now:
+    with begin_write() as now:
         by = works.as_(SUPERVISOR)
         finding = finding_actions.raise_finding(by, works.project.subject, "defect", "椅背松动", now)
         finding_actions.hold_payments(by, finding, now)
@@ -94,9 +94,9 @@ def test_a_hold_alone_stops_a_payment(works: Works) -> None:
 
 def test_who_had_a_hand_in_it_cannot_pay(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
-    with act() as now:
+    with begin_write() as now:
         worker = works.as_("worker1").id
-        people_actions.hold(
+        people_actions.add_role_holding(
             works.as_("admin"), works.founded.subdistrict, worker, "finance", works.today(), None, now
         )
     verified(works, number)
@@ -107,7 +107,7 @@ def test_who_had_a_hand_in_it_cannot_pay(works: Works) -> None:
 
 def test_who_is_tied_to_the_firm_cannot_pay_it(works: Works) -> None:
     works.born().registered()
-    with act() as now:
+    with begin_write() as now:
         firm = works.firm(1, holders=(works.as_("finance").name,))
         firm_actions.register_contractor(works.as_("contractor1"), firm, now)
     works.procuring().quoted().awarded().contracted().executing()
@@ -121,19 +121,21 @@ def test_who_gives_out_passwords_is_nobody_s_third_hand(works: Works) -> None:
     works.to_execution()
     number = works.requested("advance", 4_000)
     verified(works, number)
-    with act() as now:
-        account = found(residents.account("finance"), NO_ACCOUNT)
+    with begin_write() as now:
+        account = require_found(residents.account("finance"), NO_ACCOUNT)
         people_actions.reset_password(works.as_("admin"), works.founded.place(), account, "x", now)
     told = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc()).limit(1)).one()
     assert told.kind == "people.password_reset"
     assert works.as_("finance").name in told.sentence_facts
     refused("not_yet_theirs", lambda now: released(works, now, number))
-    with act() as now:
+    with begin_write() as now:
         there, today = works.founded.community, works.today()
-        people_actions.hold(works.as_("admin"), there, works.as_("admin").id, "finance", today, None, now)
+        people_actions.add_role_holding(
+            works.as_("admin"), there, works.as_("admin").id, "finance", today, None, now
+        )
     refused("gives_accounts", lambda now: released(works, now, number, "admin"))
     works.pass_days(7)
-    with act() as now:
+    with begin_write() as now:
         released(works, now, number)
 
 
@@ -149,7 +151,7 @@ def test_what_was_checked_goes_back_by_finance_alone(works: Works) -> None:
         )
 
     refused("with_finance", back("worker1"))
-    with act() as now:
+    with begin_write() as now:
         back("finance")(now)
     assert queries.payment(works.project.id, number).state == "returned"
 
@@ -181,13 +183,13 @@ def test_the_retention_waits_for_its_day_and_for_open_findings(works: Works) -> 
     works.pass_days(400)
     assert "只有¥300.00" in not_payable(works, 301)
     by = works.as_("affairs")
-    with act() as now:
+    with begin_write() as now:
         finding = finding_actions.raise_finding(by, works.project.subject, "defect", "椅背松动", now)
     assert (
         not_payable(works, 300)
         == f"发现事项{finding.code}还没有办完。还有1件发现事项或质保期内的问题没有办完。"
     )
-    with act() as now:
+    with begin_write() as now:
         finding_actions.drop(by, finding, "看错了", now)
     works.paid("retention", 300)
     assert ledger.balance(works.project.id, "retention") == Money(0)
@@ -197,7 +199,7 @@ def test_the_retention_waits_for_its_day_and_for_open_findings(works: Works) -> 
 
 
 def asked(works: Works, invoice: tuple[str, str], yuan: int = 500) -> None:
-    with act() as now:
+    with begin_write() as now:
         payment_actions.request_payment(
             works.as_("contractor1"), works.project, "advance", None, Money.yuan(yuan), invoice, now
         )
@@ -217,7 +219,7 @@ def test_an_invoice_is_the_same_with_what_is_printed_before_its_number(works: Wo
 )
 def test_so_is_one_that_an_older_version_kept_as_it_was_typed(works: Works, kept: str) -> None:
     asked(works.to_execution(), (credit(1), "A-1"))
-    with act():
+    with begin_write():
         row = db.session.execute(select(PaymentRequest.__table__)).mappings().one()
         older = {name: row[name] for name in row if name != "id"} | {"number": 2, "invoice_number": kept}
         db.session.execute(insert(PaymentRequest).values(older))
@@ -251,7 +253,7 @@ def test_an_invoice_of_another_firm_is_refused(works: Works) -> None:
 
 
 def proposed(works: Works, number: int, cause: str = "bank", login: str = "finance") -> None:
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, number)
         reversals.propose_reversal(works.as_(login), works.project, request, cause, "账号写错，当天退回", now)
 
@@ -277,7 +279,7 @@ def test_a_payment_that_came_back_is_taken_back_and_asked_for_again(works: Works
     refused("reversal_same_person", lambda now: confirm(works, now, 1, "finance"))
     with pytest.raises(Refused, match="reversal_open"):
         proposed(works, 1)
-    with act() as now:
+    with begin_write() as now:
         confirm(works, now, 1)
     assert held(works) == {"contracted": 16_000, "retention": 0, "paid": 0}
     assert queries.payment(works.project.id, 1).state == "reversed"
@@ -300,7 +302,7 @@ def test_whoever_confirms_looks_for_the_sum_that_left_the_account(works: Works, 
 
 def test_a_payment_that_is_reversed_is_not_said_to_be_unpaid(works: Works) -> None:
     proposed(works.to_execution().paid("advance", 4_000), 1)
-    with act() as now:
+    with begin_write() as now:
         confirm(works, now, 1)
     with pytest.raises(Refused, match="not_released") as said:
         proposed(works, 1)
@@ -310,12 +312,12 @@ def test_a_payment_that_is_reversed_is_not_said_to_be_unpaid(works: Works) -> No
 def test_what_did_not_come_back_stands(works: Works) -> None:
     works.to_execution().paid("advance", 4_000)
     proposed(works, 1)
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, 1)
         reversals.decline_reversal(works.as_("officer"), works.project, request, "账上没有", now)
     assert queries.payment(works.project.id, 1).state == "released"
     proposed(works, 1, "mistake")
-    with act() as now:
+    with begin_write() as now:
         confirm(works, now, 1)
     assert held(works)["contracted"] == 16_000
 
@@ -328,7 +330,7 @@ def finished(works: Works) -> Works:
 def test_after_the_settlement_what_is_owed_waits_in_the_contract(works: Works) -> None:
     finished(works)
     proposed(works, 3)
-    with act() as now:
+    with begin_write() as now:
         confirm(works, now, 3)
     assert held(works) == {"contracted": 7_000, "retention": 90, "paid": 6_910}
     works.paid("milestone", 7_000, 2)
@@ -339,7 +341,7 @@ def test_after_the_settlement_what_is_not_owed_goes_to_the_pool(works: Works) ->
     finished(works)
     pool = ledger.balance(works.cycle_id, "pool")
     proposed(works, 1, "mistake")
-    with act() as now:
+    with begin_write() as now:
         confirm(works, now, 1)
     assert held(works)["contracted"] == 0
     assert ledger.balance(works.cycle_id, "pool") == pool + Money.yuan(4_000)
@@ -353,7 +355,7 @@ def test_retention_paid_out_since_is_reversed_first(works: Works) -> None:
     with pytest.raises(Refused, match="retention_gone"):
         proposed(works, 3)
     proposed(works, 4)
-    with act() as now:
+    with begin_write() as now:
         confirm(works, now, 4)
     assert held(works)["retention"] == 300
 
@@ -376,11 +378,11 @@ def test_a_replaced_firm_owes_back_what_it_did_not_earn(works: Works) -> None:
     assert "reclaim" not in {row.what for row in desk_queries.waiting_for(works.as_("contractor2"))}
     assert asked_queries.is_unfinished(works.cycle_id)
     paid = ledger.balance(works.project.id, "paid")
-    with act() as now:
+    with begin_write() as now:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     assert ledger.balance(works.project.id, "paid") == paid - Money.yuan(2_800)
     with pytest.raises(Refused, match="advance_reclaimed"):
         proposed(works, 1)
-    with pytest.raises(Refused, match="nothing_to_reclaim"), act() as now:
+    with pytest.raises(Refused, match="nothing_to_reclaim"), begin_write() as now:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     assert ledger.reconcile() == []

@@ -30,7 +30,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -42,13 +42,13 @@ LARGE = Money.yuan(60_000)
 
 def refused(code: str, do: Callable[[Any], Any]) -> None:
     """`do(now)` inside an act is refused with `code`."""
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
 
 def quotes(works: Works, login: str, yuan: int, text: str = "含安装") -> Any:
-    with act() as now:
+    with begin_write() as now:
         made = procurement_actions.quote(works.as_(login), works.project, Money.yuan(yuan), 30, text, now)
         return made.receipt
 
@@ -123,7 +123,7 @@ def test_a_firm_takes_its_own_back_until_the_opening(works: Works) -> None:
     works.born().registered().procuring()
     quotes(works, "contractor1", 16_000)
     quotes(works, "contractor2", 17_000)
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.withdraw_quotation(works.as_("contractor1"), works.project, now)
     refused(
         "not_quoted",
@@ -148,7 +148,7 @@ def test_if_one_cannot_be_read_none_is_and_firms_are_invited_anew(works: Works) 
         "invitation_void",
         lambda now: procurement_award_actions.award(officer, works.project, firm, "", now),
     )
-    with act() as now:
+    with begin_write() as now:
         again = procurement_actions.reinvite(officer, works.project, "重新邀请", now + timedelta(days=7), now)
     assert again.attempt == 1
     works.quoted(contractor1=50_000, contractor2=51_000, contractor3=52_000).awarded()
@@ -176,7 +176,7 @@ def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(wo
     def press(name: str, do: Callable[[Any, Any], Any]) -> None:
         with works.app.app_context():
             try:
-                with act() as now:
+                with begin_write() as now:
                     do(queries.project(code), now)
                 ended[name] = "done"
             except Refused as said:
@@ -200,7 +200,7 @@ def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(wo
     assert ended["quote"] == "done"
     assert ended["open"] in ("done", "not_yet_open")
     if ended["open"] == "not_yet_open":
-        with act() as now:
+        with begin_write() as now:
             procurement_opening_actions.open_quotations(worker, works.project, now)
     ((quotation, _),) = queries.quotations(_invitation(works).id)
     assert quotation.amount == Money.yuan(15_000)
@@ -211,10 +211,10 @@ def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(wo
 
 def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works: Works) -> None:
     works.born(Money.yuan(49_000)).registered().procuring()
-    with act() as now:
+    with begin_write() as now:
         terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(9_000), "", "协议 1 号")
         pledge_actions.agree(works.as_("worker1"), works.project.subject, terms, now)
-    with act() as now:
+    with begin_write() as now:
         pledge_actions.contribute(
             works.as_("finance"), works.project.subject, 1, Money.yuan(9_000), "回单", now
         )
@@ -224,7 +224,7 @@ def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works:
         "asked_alone",
         lambda now: procurement_award_actions.award(officer, works.project, firm, "只有一家", now),
     )
-    with pytest.raises(Refused, match="too_short_to_quote"), act() as now:  # now everybody is asked
+    with pytest.raises(Refused, match="too_short_to_quote"), begin_write() as now:  # now everybody is asked
         procurement_actions.reinvite(officer, works.project, "再邀请", now + timedelta(hours=1), now)
 
 
@@ -234,31 +234,31 @@ def test_the_first_invitation_to_several_is_a_first_one(works: Works, asked_alon
     officer, firm = works.as_("officer"), firm_id(works, "contractor1")
 
     def invite() -> Works:
-        with act() as now:
+        with begin_write() as now:
             procurement_actions.reinvite(officer, works.project, "再邀请", now + timedelta(days=14), now)
         return works
 
     if asked_alone == 2:
         invite().opened()
-    with act() as now:
+    with begin_write() as now:
         more = Money.yuan(9_000)
         terms = pledge_actions.Terms("organisation", "莲花商会", more, "", "协议 1 号")
         pledge_actions.agree(works.as_("worker1"), works.project.subject, terms, now)
         pledge_actions.contribute(works.as_("finance"), works.project.subject, 1, more, "回单", now)
     invite().quoted(contractor1=52_000)
-    with pytest.raises(Refused, match="too_few"), act() as now:
+    with pytest.raises(Refused, match="too_few"), begin_write() as now:
         procurement_award_actions.award(officer, works.project, firm, "只有一家", now)
     invite().quoted(contractor1=52_000)
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(officer, works.project, firm, "两次都只有一家", now)
 
 
 def test_firms_of_one_address_are_one_quotation_and_hide_it_in_vain(works: Works) -> None:
     works.born(LARGE).registered()
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor2"), works.firm(2, address="青禾路１号"), now)
     works.procuring()
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor2"), works.firm(2), now)
     works.quoted(contractor1=50_000, contractor2=51_000, contractor3=52_000)
     officer, firm = works.as_("officer"), firm_id(works, "contractor1")
@@ -271,14 +271,14 @@ def test_firms_of_one_address_are_one_quotation_and_hide_it_in_vain(works: Works
 def test_a_firm_is_not_awarded_by_who_is_tied_to_it(works: Works) -> None:
     works.born().registered()
     officer = works.as_("officer")
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(
             works.as_("contractor1"), works.firm(1, holders=(officer.name,)), now
         )
     works.procuring().quoted(contractor1=16_000, contractor2=17_000)
     firm = firm_id(works, "contractor1")
     refused("tied", lambda now: procurement_award_actions.award(officer, works.project, firm, "低", now))
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(works.as_("officer2"), works.project, firm, "低", now)
 
 
@@ -287,7 +287,7 @@ def test_a_members_declared_firm_and_kin_are_told_with_the_award(works: Works, c
 
     works.born().registered()
     member = works.as_("council01")
-    with act() as now:
+    with begin_write() as now:
         interest_actions.declare(
             member, works.founded.place(), "employer", "兼职会计", now, credit_code=credit(1)
         )
@@ -303,12 +303,12 @@ def test_a_members_declared_firm_and_kin_are_told_with_the_award(works: Works, c
 
 def rescoped(works: Works, yuan: int, *, scope: bool) -> None:
     """Proposed, carried by the council, confirmed, on notice, over."""
-    with act() as now:
+    with begin_write() as now:
         words = (Money.yuan(yuan), scope, "三张椅子加固地基")
         procurement_rescope_actions.rescope(works.as_("worker1"), works.project, *words, now)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     works.pass_days(14)
 
@@ -340,7 +340,7 @@ def test_other_content_voids_what_was_quoted_and_begins_anew(works: Works) -> No
     refused(
         "invitation_void", lambda now: procurement_award_actions.award(officer, works.project, firm, "", now)
     )
-    with act() as now:
+    with begin_write() as now:
         again = procurement_actions.reinvite(officer, works.project, "三张", now + timedelta(days=1), now)
     assert again.attempt == 1
 
@@ -350,7 +350,7 @@ def test_other_content_voids_what_was_quoted_and_begins_anew(works: Works) -> No
 
 def test_a_supplier_from_elsewhere_complains_and_the_award_falls(works: Works, client: Client) -> None:
     works.born().registered().procuring().quoted(contractor1=16_000, contractor2=17_000)
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(
             works.as_("officer"), works.project, firm_id(works, "contractor1"), "低", now
         )

@@ -7,7 +7,7 @@ import pytest
 from makers.projects import Works
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.plain_sql import refused, sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.databa
 
 def test_a_sealed_quotation_cannot_be_opened_hurried_or_slipped_in(works: Works) -> None:
     works.born().registered().procuring()
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.quote(works.as_("contractor1"), works.project, Money.yuan(9), 3, "", now)
     in_clear = "UPDATE quotation SET sealed = NULL, amount = 1, days = 1, text = '', salt = ''"
     refused("quotation_sealed", in_clear)

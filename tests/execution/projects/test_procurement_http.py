@@ -12,7 +12,7 @@ from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.web.preview import BACK, SEEN
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -128,7 +128,7 @@ def test_who_was_not_chosen_is_told_and_can_object_at_once(works: Works, client:
     works.born(Money.yuan(60_000)).registered().procuring()
     works.quoted(contractor1=52_000, contractor2=49_000, contractor3=55_000)
     chosen = queries.contractor(credit(2))
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(works.as_("officer"), works.project, chosen.id, "", now)
     sign_in(client, "contractor1")
     assert "您的单位没有中选" in page(client, "/letters")

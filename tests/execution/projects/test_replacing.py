@@ -12,7 +12,7 @@ from pypdf import PdfReader
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.visits import Visits
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.open_data import producing
 from micro_projects.execution.ending import termination_actions
@@ -25,7 +25,7 @@ from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import PAYMENT
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -61,7 +61,7 @@ def paid(works: Works, pages: ProjectPages, **asked: str) -> None:
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
-        with act() as now:
+        with begin_write() as now:
             do(works.as_(login), works.project, queries.payments(works.project.id)[-1], now)
 
 
@@ -86,7 +86,7 @@ def test_a_replaced_firm_that_wins_again_is_paid_under_both_contracts(
 
 def test_a_replaced_firm_is_offered_its_money_while_firms_quote(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).replaced()
-    with act() as now:
+    with begin_write() as now:
         rest = ("余下的工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     assert "/payments/new" in pages.opens("contractor1").html
@@ -113,7 +113,7 @@ def test_a_waiver_is_of_the_contract_it_was_given_for(works: Works, pages: Proje
 
 
 def due_later(works: Works, days: int) -> None:
-    with act():
+    with begin_write():
         contract = queries.contracts(works.project.id)[-1]
         contract.planned_on = contract.planned_on or contract.ends_on
         contract.ends_on += timedelta(days=days)
@@ -154,21 +154,21 @@ def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
     pages.next_firm("contractor1", 11_000)
     works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
     paid(works, pages, what="retention@1", amount="90", number="")
-    with act() as now:
+    with begin_write() as now:
         finance, first = works.as_("finance"), queries.payment(works.project.id, 1)
         said = {"cause": "mistake", "reason": "付错了", "proposed_by": finance.id, "proposed_at": now}
         db.session.add(made := Reversal(request_id=first.id, **said))
         db.session.flush()
         made.decided_by, made.decided_at, made.confirmed = works.as_("officer").id, now, True
         db.session.flush()
-        move(first, PAYMENT, "reverse", by=finance, at=now)
+        apply_transition(first, PAYMENT, "reverse", by=finance, at=now)
     pages.press("finance", "/payments/4/reverse", cause="mistake", reason="多付了")
 
 
 def test_finance_says_whose_advance_came_back(works: Works, pages: ProjectPages) -> None:
     """The replaced firm owes ¥4,000 and is silent; the next owes ¥2,000 at the termination, and pays."""
     works.to_execution().paid("advance", 4_000).replaced()
-    with act() as now:
+    with begin_write() as now:
         rest = ("余下的工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     works.quoted(contractor1=12_000).awarded().contracted(amount=12_000, advance=2_000)
@@ -205,7 +205,7 @@ def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
     works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().paid("advance", 4_000).replaced()
-    with act() as now:
+    with begin_write() as now:
         rest = ("余下的工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     works.quoted(contractor1=12_000).awarded().contracted(amount=12_000, advance=2_000)
@@ -230,7 +230,7 @@ def test_open_data_ends_a_replaced_firms_contract_once(
 
 
 def next_is_chosen(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.reinvite(
             works.as_("officer"), works.project, "余下的工作", now + timedelta(days=1), now
         )
@@ -250,7 +250,7 @@ def test_the_firm_chosen_next_is_not_said_to_have_signed_or_worked(works: Works,
     assert ("青禾1号" in printed, "青禾2号" in printed) == (True, False)
     assert "/payments/new" not in pages.opens("contractor2").html
     works.terminating().pass_days(40)
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert "由青禾1号工程有限公司做了一部分" in pages.read("")
 
@@ -260,7 +260,7 @@ def test_a_replaced_firm_is_offered_what_the_bank_sent_back(works: Works, pages:
     pages.next_firm("contractor2", 11_000)
     assert "/payments/new" not in pages.opens("contractor1").html
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="账号不符")
-    with act() as now:
+    with begin_write() as now:
         request = queries.payment(works.project.id, 1)
         reversal_actions.confirm_reversal(works.as_("officer"), works.project, request, now)
     assert "/payments/new" in pages.opens("contractor1").html

@@ -16,7 +16,7 @@ from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops import backup
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import ballot
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -30,7 +30,7 @@ def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind
     outages.look(served=True)
     backup.back_up(works.app, tmp_path / "copy")
     works.clock.forward(timedelta(hours=1))
-    with act() as now:
+    with begin_write() as now:
         actions.quote(firm, works.project, Money.yuan(16_000), 30, "含安装", now)
     if meanwhile == "over":
         works.clock.move_to(invitation.opens_at)

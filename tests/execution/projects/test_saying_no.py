@@ -12,7 +12,7 @@ from makers.projects import SUPERVISOR, Works
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.kernel.hooks import calls
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -22,7 +22,7 @@ WITH_PHONE = "请打13800138000"
 
 
 def council(works: Works, outcome: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.terminate", works.project.id, outcome, works.as_("moderator"), now)
 
 

@@ -29,7 +29,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -59,7 +59,7 @@ def test_the_draft_rests_and_is_settled_with_the_delay_it_had(
     works: Works, pages: ProjectPages, tmp_path: Path
 ) -> None:
     sent_back(drafted(works))
-    with pytest.raises(Refused, match="wrong_state"), act() as now:
+    with pytest.raises(Refused, match="wrong_state"), begin_write() as now:
         reply_actions.dispute(works.as_("contractor1"), works.project, {"delay": "有五天停电"}, now)
     works.pass_days(30)
     account = pages.read("contractor1", "/account")

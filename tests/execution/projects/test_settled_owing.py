@@ -10,7 +10,7 @@ from makers.visits import Visits
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -24,7 +24,7 @@ def test_the_library_counts_it_in_what_the_project_cost(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).accepted()
     works.pass_days(14)
     works.pass_days(40)
-    with act() as now:
+    with begin_write() as now:
         settlement_actions.settle(works.as_("finance"), works.project, "一致", now)
     works.paid("milestone", 7_000, 2)
     balances = ledger.balances(works.project.id)

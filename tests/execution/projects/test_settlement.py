@@ -24,13 +24,13 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as finding_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
 
 def refused(code: str, do: Callable[[Any], Any]) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
 
@@ -65,18 +65,18 @@ def test_finished_is_the_showing_that_passed() -> None:
 def test_days_late_leave_out_what_was_given_and_what_stood_still(works: Works) -> None:
     works.to_execution()
     works.pass_days(30)
-    with act() as now:
+    with begin_write() as now:
         pause_actions.suspend(
             works.as_("officer"), works.project, "雨季", works.today() + timedelta(days=10), now
         )
     works.pass_days(10)
-    with act() as now:
+    with begin_write() as now:
         pause_actions.resume(works.as_("officer"), works.project, "天晴", now)
-    with act() as now:
+    with begin_write() as now:
         last = queries.milestone(works.project.id, 2)
         words = (Money(0), 7, False, "管线改道")
         variation_actions.propose_variation(works.as_("worker1"), works.project, last, *words, now)
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     works.pass_days(40)
     found = penalty(works)
@@ -147,7 +147,7 @@ def test_a_penalty_is_waived_only_downwards_with_a_reason_and_the_council_is_tol
         "not_allowed",
         lambda now: replies.waive_penalty(works.as_("worker1"), works.project, Money(0), "雨", now),
     )
-    with act() as now:
+    with begin_write() as now:
         replies.waive_penalty(officer, works.project, Money.yuan(10), "台风停电五天", now)
     assert penalty(works).stands == Money.yuan(10)
     refused("penalty_not_less", lambda now: replies.waive_penalty(officer, works.project, was, "反悔", now))
@@ -173,7 +173,7 @@ def test_silence_lets_the_draft_stand_but_settles_nothing(works: Works) -> None:
     works.pass_days(20)
     assert works.project.state == "settling"  # the clock decided nothing
     refused("account_reply_late", lambda now: replies.agree(works.as_("contractor1"), works.project, now))
-    with act() as now:
+    with begin_write() as now:
         settle(works)(now)
     draft = settlement_queries.draft(works.project.id)
     assert draft is not None
@@ -183,11 +183,11 @@ def test_silence_lets_the_draft_stand_but_settles_nothing(works: Works) -> None:
 def test_an_advance_that_was_never_asked_for_is_still_owed(works: Works) -> None:
     works.to_execution().verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2)
     works.pass_days(14)
-    with act() as now:
+    with begin_write() as now:
         replies.agree(works.as_("contractor1"), works.project, now)
     refused("work_unpaid", settle(works))
     works.paid("advance", 4_000)
-    with act() as now:
+    with begin_write() as now:
         settle(works)(now)
 
 
@@ -196,15 +196,15 @@ def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(wor
     firm, officer = works.as_("contractor1"), works.as_("officer")
     refused("no_point", lambda now: replies.dispute(firm, works.project, {"delay": " "}, now))
     refused("not_allowed", lambda now: replies.dispute(officer, works.project, {"delay": "雨"}, now))
-    with act() as now:
+    with begin_write() as now:
         replies.dispute(firm, works.project, {"delay": "有五天停电", "work": ""}, now)
     refused("wrong_state", lambda now: replies.dispute(firm, works.project, {"delay": "再说一次"}, now))
     refused("account_disputed", settle(works))
     refused("points_unanswered", lambda now: replies.answer(officer, works.project, {}, None, now))
-    with act() as now:
+    with begin_write() as now:
         replies.answer(officer, works.project, {"delay": "停电只有两天"}, Money.yuan(64), now)
     assert penalty(works).stands == Money.yuan(64)
-    with act() as now:
+    with begin_write() as now:
         replies.insist(firm, works.project, "供电公司有证明", now)
 
     def decides(login: str, how: str = "decision") -> Callable[[Any], Any]:
@@ -214,11 +214,11 @@ def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(wor
 
     refused("account_took_part", decides("officer"))
     refused("no_meeting_day", decides("officer2", "meeting"))
-    with act() as now:
+    with begin_write() as now:
         decides("officer2")(now)
     refused("work_unpaid", settle(works))  # what was not to be kept after all is paid first
     works.paid("milestone", 40, 2, "rest")
-    with act() as now:
+    with begin_write() as now:
         settle(works)(now)
     made = queries.settlement(works.project.id)
     assert made is not None
@@ -237,18 +237,18 @@ def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
 
     refused("fault_without_firm", proposes("contractor"))
     works.procuring().quoted().awarded().contracted().executing().paid("advance", 4_000)
-    with act() as now:
+    with begin_write() as now:
         proposes("contractor")(now)
     place = works.founded.community
     assert calls("agenda_due", "project.terminate", place, works.now) == []
-    with act() as now:
+    with begin_write() as now:
         termination_actions.say_its_side(firm, works.project, "工人生病，下周复工", now)
     refused("firm_heard", lambda now: termination_actions.say_its_side(firm, works.project, "还有", now))
     [due] = calls("agenda_due", "project.terminate", place, works.now)
     assert "责任在承接单位。承接单位的说明见项目页。" in due.text.chinese()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.terminate", works.project.id, "carry", works.as_("moderator"), now)
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     ended = queries.termination(works.project.id)
     assert ended is not None
@@ -263,7 +263,7 @@ def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
 
 def test_a_silent_firm_does_not_stop_the_council(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.propose_termination(
             works.as_("worker1"), works.project, "失联", "contractor", now
         )
@@ -279,7 +279,7 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
     works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
     officer, other = works.as_("officer"), queries.contractor_of(works.as_("contractor2").id)
     assert other is not None
-    with act() as now:
+    with begin_write() as now:
         found = finding_actions.raise_finding(
             works.as_("affairs"), works.project.subject, "defect", "椅背断裂", now
         )
@@ -295,32 +295,32 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
     )
     refused("contractor_has_time", order(100))
     works.pass_days(20)
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(
             works.as_("contractor3"), works.firm(3, holders=(officer.name,)), now
         )
     refused("mending_tied", order(100, queries.contractor_of(works.as_("contractor3").id)))
     refused("over_retention", order(301))
     refused("mending_own_firm", order(100, queries.contractor_of(works.as_("contractor1").id)))
-    with act() as now:
+    with begin_write() as now:
         row = order(100)(now)
     refused("mending_ordered", order(100))
     refused("not_your_contract", lambda now: _bill(works, "contractor3", row, 90, now))
     refused("not_payable", lambda now: _bill(works, "contractor2", row, 101, now))
-    with act() as now:
+    with begin_write() as now:
         _bill(works, "contractor2", row, 90, now)
     number = queries.next_number(queries.PaymentRequest, works.project.id) - 1
     for login, do in (
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
-        with act() as now:
+        with begin_write() as now:
             do(works.as_(login), works.project, queries.payment(works.project.id, number), now)
     assert ledger.balance(works.project.id, "retention") == Money.yuan(210)
     works.pass_days(400)
     with pytest.raises(Refused, match="not_payable"):
         works.requested("retention", 210)
-    with act() as now:
+    with begin_write() as now:
         finding_actions.drop(works.as_("affairs"), found, "别的单位已经修好。", now)
     works.paid("retention", 210)
     assert ledger.reconcile() == []
@@ -338,7 +338,7 @@ def _bill(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
 def test_who_answered_or_lowered_the_penalty_took_part(works: Works) -> None:
     settling(works)
     firm, other = works.as_("contractor1"), works.as_("officer2")
-    with act() as now:
+    with begin_write() as now:
         replies.dispute(firm, works.project, {"delay": "有五天停电"}, now)
         replies.answer(works.as_("district"), works.project, {"delay": "没有停电"}, None, now)
         replies.insist(firm, works.project, "供电公司有证明", now)

@@ -12,7 +12,7 @@ from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [
     pytest.mark.founded,
@@ -71,7 +71,7 @@ def test_what_residents_said_stays_and_is_said_in_time(works: Works) -> None:
     )
     refused("impression_heard", said, at=at)
     works.verified(1, 2).asked_to_accept()
-    with act() as now:
+    with begin_write() as now:
         impressions.say_impression(works.as_("resident10"), works.project, "好用", True, None, now)
     refused("impression_no_update", "UPDATE impression SET text = 'x'")
     refused(
@@ -89,7 +89,7 @@ def test_no_account_is_closed_over_the_contractors_head(works: Works) -> None:
     )
     finance = works.as_("finance").id
     refused("settlement_replied", close, by=finance)
-    with act() as now:
+    with begin_write() as now:
         replies.dispute(works.as_("contractor1"), works.project, {"other": "少算了运费"}, now)
     refused("settlement_replied", close, by=finance)
     refused("answerer", "UPDATE settlement_draft SET answered_by = replied_by")
@@ -114,7 +114,7 @@ def test_the_penalty_stays_within_the_contract(works: Works) -> None:
 
 def test_a_firm_is_heard_before_it_is_voted_on(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.propose_termination(
             works.as_("worker1"), works.project, "停工", "contractor", now
         )

@@ -22,7 +22,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -51,9 +51,11 @@ def speaker() -> int:
 
 
 def may_contract(works: Works, login: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         person, place = works.as_(login).id, works.founded.community
-        people_actions.hold(works.as_("admin"), place, person, "contractor", works.today(), None, now)
+        people_actions.add_role_holding(
+            works.as_("admin"), place, person, "contractor", works.today(), None, now
+        )
 
 
 @pytest.mark.each_database
@@ -62,7 +64,7 @@ def test_the_successor_goes_on_where_the_other_stopped(
 ) -> None:
     works.to_execution().verified(1)
     said = works.firm(1, holders=("钱股东",))
-    with act() as now:
+    with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor1"), said, now)
     number = works.requested("milestone", 3_000, 1)
     typed = {name: getattr(said, name) for name in ("name", "credit_code", "address", "phone", "owner")}
@@ -121,7 +123,7 @@ def test_finance_confirms_only_what_it_saw_and_what_still_holds(works: Works, vi
 
 
 def test_who_is_tied_to_the_firm_does_not_confirm(works: Works, visits: Visits) -> None:
-    with act() as now:
+    with begin_write() as now:
         said = works.firm(1, owner=people.secret(works.as_("finance").id, "name"))
         firm_actions.register_contractor(works.as_("contractor1"), said, now)
     named(visits)
@@ -156,9 +158,11 @@ def test_the_firm_is_compared_anew(works: Works, visits: Visits, pages: ProjectP
 
 
 def test_only_an_office_that_gave_it_work_names_who_speaks_for_a_firm(works: Works, visits: Visits) -> None:
-    with act() as now:
+    with begin_write() as now:
         person, place = works.as_("worker9").id, works.founded.other
-        people_actions.hold(works.as_("admin"), place, person, "officer", works.today(), None, now)
+        people_actions.add_role_holding(
+            works.as_("admin"), place, person, "officer", works.today(), None, now
+        )
     works.registered(1)
     form = visits.opens("worker9", PAGE)
     works.to_execution()
@@ -185,7 +189,7 @@ def test_the_firms_papers_go_to_the_successor(works: Works, visits: Visits, page
     works.to_execution()
     typed = {"what": "advance", "amount": "4000", "number": "N1", "invoice": (BytesIO(PDF), "发票.pdf")}
     pages.press("contractor1", "/payments/new", **typed)
-    with act() as now:
+    with begin_write() as now:
         one, photo = queries.milestone(works.project.id, 1), prepare(BytesIO(picture()))
         evidence_actions.add(
             works.as_("contractor1"), works.project, one, photo, "地基", Told(None, None), False, now

@@ -16,7 +16,7 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -58,7 +58,7 @@ def test_a_project_ended_without_a_contract_gives_back_what_others_paid_too(
     works: Works, pages: ProjectPages
 ) -> None:
     project, gift = works.born().project.subject, Money.yuan(2_000)
-    with act() as now:
+    with begin_write() as now:
         pledges.agree(
             works.as_("worker1"), project, pledges.Terms("organisation", "莲花药店", gift, "", "1号"), now
         )

@@ -20,7 +20,7 @@ from micro_projects.execution.project import queries, waiting
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -30,13 +30,13 @@ def test_an_objection_to_the_award_promises_no_other(works: Works, pages: Projec
     works.born().registered().procuring().quoted()
     firm = queries.contractor_of(works.as_("contractor1").id)
     assert firm is not None
-    with act() as now:
+    with begin_write() as now:
         award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
     works.terminating()
     pages.press("officer", "/terminate")
     newest = notices.newest(works.project.id, "E1")
     assert newest is not None
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "project", works.project.id, newest[0], outcome, works.as_("officer2"), now)
     assert pages.waits() == []
     assert len(published("notice.E1")) == 1
@@ -78,7 +78,7 @@ def test_a_pause_ends_with_its_project(works: Works, pages: ProjectPages) -> Non
 def left_running(works: Works) -> None:
     """The rows an earlier release left in a terminated project: a pause, a variation, a wait for an award."""
     project, milestone = works.project, queries.milestone(works.project.id, 2)
-    with act() as now:
+    with begin_write() as now:
         until = works.today() + timedelta(days=30)
         officer, worker = works.as_("officer").id, works.as_("worker1").id
         pause = Pause(project_id=project.id, reason="冬季停工", by_id=officer, at=now, until_on=until)
@@ -98,7 +98,7 @@ def left_running(works: Works) -> None:
             state_since=now,
         )
         db.session.add_all([pause, variation])
-        waiting.begin(project, "award", "officer", now, due=now + timedelta(days=1))
+        waiting.open_task(project, "award", "officer", now, due=now + timedelta(days=1))
 
 
 @pytest.mark.each_database

@@ -34,7 +34,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -42,7 +42,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 def refused(code: str, do: Callable[[Any], Any]) -> Refused:
     """`do(now)` inside an act is refused with `code`."""
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(now)
     assert caught.value.refusal.code == code
     return caught.value
@@ -61,7 +61,7 @@ def told(works: Works, kind: str) -> dict[str, Any]:
 
 
 def upheld(works: Works, kind: str, outcome: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         found = notices.newest(works.project.id, kind)
         assert found is not None
         by = works.as_("officer2")
@@ -80,12 +80,12 @@ def test_three_quotations_from_fifty_thousand_on(works: Works) -> None:
         "too_few_quotations",
         lambda now: procurement_award_actions.award(officer, project, firm.id, "最低价", now),
     )
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.reinvite(officer, project, "再邀请", now + timedelta(days=7), now)
     works.quoted(contractor2=47_000)
     refused("already_reinvited", lambda now: _again(works, now))
     refused("reason_needed", lambda now: procurement_award_actions.award(officer, project, firm.id, "", now))
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(officer, works.project, firm.id, "第二次仍不足三家", now)
     award = queries.award(works.project.id)
     assert award is not None
@@ -98,7 +98,7 @@ def _again(works: Works, now: Any) -> None:
 
 def test_quotations_stay_sealed_and_come_in_time(works: Works, client: Any) -> None:
     works.born().registered().procuring()
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.quote(
             works.as_("contractor1"), works.project, Money.yuan(12_345), 30, "含安装", now
         )
@@ -114,14 +114,14 @@ def test_quotations_stay_sealed_and_come_in_time(works: Works, client: Any) -> N
             works.as_("contractor2"), works.project, Money.yuan(9), 30, "", now
         ),
     )
-    with act() as now:
+    with begin_write() as now:
         procurement_opening_actions.open_quotations(works.as_("worker1"), works.project, now)
     assert "12,345" in client.get(f"/projects/{works.code}/procurement").get_data(as_text=True)
 
 
 def test_quotations_of_a_project_that_ended_stay_sealed(works: Works) -> None:
     works.born().registered().procuring().terminating()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     works.pass_days(2)
     refused(
@@ -146,7 +146,7 @@ def test_no_contract_before_e1_is_over(works: Works) -> None:
     works.born().registered().procuring().quoted()
     firm = queries.contractor_of(works.as_("contractor1").id)
     assert firm is not None
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
     refused("notice_running", lambda now: _contract(works, now))
 
@@ -196,10 +196,10 @@ def test_a_replaced_firm_is_paid_what_it_earned_and_the_rest_is_the_next_one_s(w
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(4_200)  # with 30 % of the advance
     assert ledger.balance(works.project.id, "committed") == Money.yuan(11_800)
     assert "ask_rest" in {row.what for row in desk_queries.waiting_for(works.as_("contractor1"))}
-    with act() as now:
+    with begin_write() as now:
         procurement_actions.reinvite(officer, works.project, "余下工作", now + timedelta(days=1), now)
     works.quoted(contractor2=11_800).awarded("contractor2")
-    with act() as now:
+    with begin_write() as now:
         contract_actions.contract(
             officer, works.project, works.terms(11_800, 0), works.parts(((100, 11_800),)), now
         )
@@ -216,12 +216,12 @@ def test_nobody_replaces_a_firm_alone_or_unheard(works: Works) -> None:
     works.to_execution()
     officer, finance = works.as_("officer"), works.as_("finance")
     refused("no_replacement", lambda now: replacement_actions.replace(finance, works.project, now))
-    with act() as now:
+    with begin_write() as now:
         replacement_actions.propose_replacement(officer, works.project, "停工四十天", "nobody", now)
     refused("not_allowed", lambda now: replacement_actions.replace(officer, works.project, now))
     refused("still_hearing", lambda now: replacement_actions.replace(finance, works.project, now))
     works.pass_days(14)  # the firm says nothing
-    with act() as now:
+    with begin_write() as now:
         replacement_actions.keep_firm(finance, works.project, "已经复工", now)
     assert works.project.state == "executing"
     assert queries.contract(works.project.id) is not None
@@ -234,11 +234,11 @@ def test_nobody_replaces_a_firm_alone_or_unheard(works: Works) -> None:
 
 def test_nobody_but_the_drawn_supervisor_inspects_and_nobody_their_own_work(works: Works) -> None:
     works.to_execution().delivered(1)
-    with act() as now:
+    with begin_write() as now:
         from micro_projects.community.people import actions as people_actions
 
         other = works.as_("resident31").id
-        people_actions.hold(
+        people_actions.add_role_holding(
             works.as_("admin"), works.founded.community, other, "supervisor", works.today(), None, now
         )
 
@@ -269,7 +269,7 @@ def test_a_failed_inspection_sends_it_back_with_a_reason(works: Works) -> None:
         "reason_needed",
         lambda now: milestone_actions.inspect(supervisor, works.project, one, False, "", now),
     )
-    with act() as now:
+    with begin_write() as now:
         milestone_actions.inspect(supervisor, works.project, one, False, "椅背松动", now)
     assert queries.milestone(works.project.id, 1).state == "planned"
     works.verified(1)
@@ -293,10 +293,10 @@ def test_a_suspended_project_waits_with_its_reason(works: Works) -> None:
     works.to_execution()
     officer, until = works.as_("officer"), works.today() + timedelta(days=9)
     refused("reason_needed", lambda now: pause_actions.suspend(officer, works.project, " ", until, now))
-    with act() as now:
+    with begin_write() as now:
         pause_actions.suspend(officer, works.project, "雨季", until, now)
     refused("not_running", lambda now: _deliver(works, now))
-    with act() as now:
+    with begin_write() as now:
         pause_actions.resume(officer, works.project, "天晴", now)
     assert works.project.state == "executing"
 
@@ -310,7 +310,7 @@ def _deliver(works: Works, now: Any) -> None:
 
 
 def varied(works: Works, yuan: int, *, scope: bool = False, days: int = 0) -> None:
-    with act() as now:
+    with begin_write() as now:
         variation_actions.propose_variation(
             works.as_("worker1"),
             works.project,
@@ -324,7 +324,7 @@ def varied(works: Works, yuan: int, *, scope: bool = False, days: int = 0) -> No
 
 
 def confirmed(works: Works) -> None:
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
@@ -349,7 +349,7 @@ def test_only_the_firm_shortens_its_own_time(works: Works) -> None:
     works.to_execution()
     with pytest.raises(Refused, match="sooner_by_firm"):
         varied(works, 0, days=-50)
-    with act() as now:
+    with begin_write() as now:
         last = queries.milestone(works.project.id, 2)
         words = (last, Money(0), -5, False, "提前完工")
         variation_actions.propose_variation(works.as_("contractor1"), works.project, *words, now)
@@ -404,7 +404,7 @@ def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) 
         "needs_council",
         lambda now: variation_actions.refuse_variation(works.as_("officer"), works.project, "不同意", now),
     )
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
     confirmed(works)
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(17_000)
@@ -415,10 +415,10 @@ def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) 
 def test_a_lost_motion_or_an_upheld_objection_ends_a_variation(works: Works) -> None:
     works.to_execution()
     varied(works, 0, scope=True)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.vary", works.project.id, "lose", works.as_("moderator"), now)
     varied(works, 0, scope=True)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
     confirmed(works)
     upheld(works, "E6", "substance")
@@ -455,17 +455,19 @@ def test_a_payment_takes_three_people(works: Works) -> None:
 
     works.to_execution().verified(1)
     number = works.requested("milestone", 3_000, 1)
-    with act() as now:
+    with begin_write() as now:
         worker = works.as_("worker1").id
         place = works.founded.subdistrict
-        people_actions.hold(works.as_("admin"), place, worker, "finance", works.today(), None, now)
-    with act() as now:
+        people_actions.add_role_holding(
+            works.as_("admin"), place, worker, "finance", works.today(), None, now
+        )
+    with begin_write() as now:
         payment_actions.verify_payment(
             works.as_("worker1"), works.project, queries.payment(works.project.id, number), now
         )
     refused("own_work", lambda now: _release(works, now, number, "worker1"))
     refused("not_allowed", lambda now: _release(works, now, number, "officer"))
-    with act() as now:
+    with begin_write() as now:
         _release(works, now, number, "finance")
     assert ledger.balance(works.project.id, "paid") == Money.yuan(2_910)
     refused("wrong_state", lambda now: _release(works, now, number, "finance"))
@@ -496,7 +498,7 @@ def _request(works: Works, now: Any, kind: str, yuan: int, number: int = 0, invo
 
 def test_a_returned_request_leaves_its_invoice_free(works: Works) -> None:
     works.to_execution().requested("advance", 1_000, invoice="0001")
-    with act() as now:
+    with begin_write() as now:
         payment_actions.return_payment(
             works.as_("worker1"), works.project, queries.payment(works.project.id, 1), "金额不符", now
         )
@@ -514,7 +516,7 @@ def test_acceptance_waits_for_every_milestone_and_the_supervisor(works: Works) -
         lambda now: acceptance_actions.request_acceptance(contractor, works.project, "完成", now),
     )
     works.verified(2)
-    with act() as now:
+    with begin_write() as now:
         acceptance_actions.request_acceptance(contractor, works.project, "完成", now)
     refused("not_cosigned", lambda now: _accept(works, now))
     works.looked_at(1).failed(1, "第一步没有做完")
@@ -562,7 +564,7 @@ def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -
     works.terminating()
     refused("work_unpaid", lambda now: termination_actions.terminate(officer, works.project, now))
     works.paid("milestone", 3_000, 1)
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(officer, works.project, now)
     ended = queries.termination(works.project.id)
     assert ended is not None
@@ -571,7 +573,7 @@ def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -
     assert "按核实的工作得¥4,200.00" in account  # 4,000 + 3,000 - 2,800
     assert ledger.balance(works.project.id, "contracted") == Money(0)
     assert calls.emit("cycle_unfinished", "cycle", works.cycle_id)[-1] is True
-    with act() as now:
+    with begin_write() as now:
         termination_actions.record_reclaim(works.as_("finance"), works.project, now)
     assert not asked_queries.is_unfinished(works.cycle_id)
     assert ledger.balance(works.cycle_id, "pool") == Money.yuan(1_800_000 - 4_000 - 3_000 + 2_800)
@@ -582,10 +584,10 @@ def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: 
     works.born().registered().procuring().quoted()
     firm = queries.contractor_of(works.as_("contractor1").id)
     assert firm is not None
-    with act() as now:
+    with begin_write() as now:
         procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
     works.terminating()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     works.pass_days(30)
     [said] = [one.sentence for one in notices.entries_of(works.project.ref) if one.kind == "notice.released"]
@@ -596,12 +598,12 @@ def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: 
 
 def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:
     works.to_execution()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.propose_termination(
             works.as_("worker1"), works.project, "单位失联", "nobody", now
         )
     works.pass_days(10)
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "project.terminate", works.project.id, "lose", works.as_("moderator"), now)
     refused("no_motion", lambda now: termination_actions.terminate(works.as_("officer"), works.project, now))
     assert works.project.state == "executing"
@@ -638,7 +640,7 @@ def test_a_project_whose_money_is_all_paid_ends_without_any_going_back(works: Wo
     works.paid("milestone", 3_000, 1).terminating("单位注销")
     works.paid("milestone", 7_000, 2)  # nothing is kept for a delay once it is to end
     pool = ledger.balance(works.cycle_id, "pool")
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert works.project.state == "terminated"
     assert told(works, "project.terminated") == {

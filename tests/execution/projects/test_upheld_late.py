@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.hooks import calls
 from micro_projects.server.scheduler import tick
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.kept import kept
 from support.plain_sql import refused
 
@@ -123,7 +123,7 @@ def test_the_next_variation_stays_on_notice(works: Works, pages: ProjectPages) -
     def noticed(yuan: int) -> None:
         pages.vary(yuan)
         pages.carried()
-        with act() as now:
+        with begin_write() as now:
             variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
     works.to_execution()
@@ -138,7 +138,7 @@ def test_the_next_acceptance_stands(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1, 2).accepted()
     late = two_objections(works, "E3", "resident11", "resident12", "procedure")
     works.looked_at()
-    with act() as now:
+    with begin_write() as now:
         acceptance_actions.accept(works.as_("officer"), works.project, works.hand_over(), now)
     decided(works, late, "procedure")
     assert works.project.state == "accepted"
@@ -166,7 +166,7 @@ def test_a_letter_found_while_the_account_is_drafted_has_its_effect(
     if not agreed:
         pages.press("contractor1", "/account/agree")
     assert pages.waits() == ["settle"]
-    with act() as now:
+    with begin_write() as now:
         settlement_actions.settle(works.as_("finance"), works.project, "账目核对一致", now)
     assert works.project.state == "settled"
 
@@ -207,7 +207,7 @@ def test_an_award_does_not_fall_from_under_its_contract(works: Works, pages: Pro
     decided(works, objects(works, "contractor2", "E1"), "fact")
     works.pass_days(14)
     works.contracted().executing()
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "project", works.project.id, first, "substance", works.as_("officer2"), now)
     assert queries.award(works.project.id) is not None
     assert "award" not in pages.waits()
@@ -223,8 +223,8 @@ def test_the_contract_is_signed_once_a_notice_corrected_late_lets_go(
     people.decides(people.takes_up(people.letter(newest(works.project, "E1"), "procedure")), "fact")
     assert pages.waits() == []
     if waited:
-        with act() as now:
-            waiting.begin(works.project, "contract", "officer", now)
+        with begin_write() as now:
+            waiting.open_task(works.project, "contract", "officer", now)
     works.pass_days(14)
     assert pages.waits() == ["contract"]
     pages.press("officer", "/contract")
@@ -248,7 +248,7 @@ def test_a_suspension_corrected_again_in_the_next_log_is_let_go_once(
 ) -> None:
     under_mending(pages)
     late = two_objections(works, "E7", "resident11", "contractor1", "fact")
-    with act() as now:
+    with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
     works.clock.forward(timedelta(minutes=1))
     people, at = Objecting(works), f"/objections/{late}"

@@ -15,8 +15,8 @@ from micro_projects.execution.procurement import rescope_actions
 from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -40,7 +40,7 @@ def test_no_more_is_proposed_than_the_reserve_holds(works: Works, pages: Project
     building(works.registered())
     assert "只剩¥100,000.00可以用" in pages.vary(100_001, status=422)
     works.born(Money.yuan(18_000), "works").procuring().quoted()
-    with pytest.raises(Refused, match="over_reserve"), act() as now:
+    with pytest.raises(Refused, match="over_reserve"), begin_write() as now:
         rescope_actions.rescope(works.as_("officer"), works.project, Money.yuan(100_001), False, "太贵", now)
 
 
@@ -56,7 +56,7 @@ def test_what_is_on_notice_keeps_its_part_of_the_reserve(works: Works, pages: Pr
     page = pages.opens("officer", "/variation")
     assert "不能确认：变更预备金只剩¥40,000.00可以用" in page.text
     assert "确认变更</button>" not in page.html
-    with pytest.raises(Refused, match="over_reserve"), act() as now:
+    with pytest.raises(Refused, match="over_reserve"), begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     pages.press("officer", "/variation/refuse", reason="预备金不够")
     on_notice(pages, 40_000)
@@ -73,8 +73,8 @@ def test_what_is_on_notice_and_cannot_be_posted_ends_with_its_reason(
     building(works.registered())
     on_notice(pages, 100_000)
     facts = {"council": False, "days": 0, "fen": 100, "number": 1, "scope": False}
-    with act() as now:  # as an earlier release, which kept nothing for what was on notice
-        funds.add(works.as_("officer"), other.subject, Money.yuan(1), say("追加"), facts, now)
+    with begin_write() as now:  # as an earlier release, which kept nothing for what was on notice
+        funds.add(works.as_("officer"), other.subject, Money.yuan(1), build_message("追加"), facts, now)
     works.pass_days(14)
     assert "已无法生效" in pages.read("", "/plan")
     assert "变更预备金不够了" in pages.read("", "/plan")
@@ -101,7 +101,7 @@ def test_nothing_is_added_to_work_that_was_verified_meanwhile(works: Works, page
     pages.vary(1_000)
     works.verified(1, 2)
     assert "不能确认：“第2步”已经核实" in pages.read("officer", "/variation")
-    with pytest.raises(Refused, match="verified_already"), act() as now:
+    with pytest.raises(Refused, match="verified_already"), begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
@@ -121,7 +121,7 @@ def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages:
 @pytest.mark.parametrize("yuan", [0, 100, -100])
 def test_the_log_says_which_milestone_got_more_days(works: Works, yuan: int) -> None:
     project = building(works.registered()).project
-    with act() as now:
+    with begin_write() as now:
         second = queries.milestones(queries.contract(project.id).id)[1]
         variation_actions.propose_variation(
             works.as_("worker1"), project, second, Money.yuan(yuan), 7, False, "下雨", now

@@ -6,18 +6,18 @@ import pytest
 
 from makers.projects import Works
 from micro_projects.execution.project import queries, waiting
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
 def test_only_that_one_is_met_and_who_has_read_it_in_the_same_act_knows(works: Works) -> None:
     project = works.born().project
-    with act() as now:
+    with begin_write() as now:
         for number in (1, 2):
-            waiting.begin(project, "deliver", "contractor", now, ref_id=number)
+            waiting.open_task(project, "deliver", "contractor", now, ref_id=number)
         read = {one.ref_id: one for one in queries.waits(project.id) if one.what == "deliver"}
         read[2].ref_id = 3  # not written yet
-        waiting.meet(project, "deliver", now, 3)
+        waiting.complete_task(project, "deliver", now, 3)
         assert (read[1].met_at, read[2].met_at) == (None, now)
     assert [waiting.is_open(project, "deliver", number) for number in (1, 3)] == [True, False]

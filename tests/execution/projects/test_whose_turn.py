@@ -25,7 +25,7 @@ from micro_projects.execution.project.models import Wait
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE, last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -108,7 +108,7 @@ def test_where_nobody_may_decide_another_officer_is_asked_for(works: Works, page
     for login in ("officer", "district", "admin"):
         assert "请管理员再登记一位" in pages.letters(login)
     assert "请管理员再登记一位" in pages.read("officer", "/account")
-    with act() as now:
+    with begin_write() as now:
         new = (works.as_("resident10").id, "officer", now.astimezone(ZONE).date(), None)
         people_actions.give_role(works.as_("admin"), works.founded.place(), *new, now)
     pages.press("resident10", "/account/decide", how="decision", text="没有少算")
@@ -143,7 +143,7 @@ def test_a_fault_that_a_resident_named_is_waited_for_after_the_account(
     works: Works, pages: ProjectPages
 ) -> None:
     paid_and_accepted(works)
-    with act() as now:
+    with begin_write() as now:
         impression_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
     works.settled()
     assert pages.waits() == ["answer_impression"]
@@ -206,12 +206,12 @@ def test_nor_pays_it_once_it_was_replaced(works: Works, pages: ProjectPages) -> 
     tied(works, "worker2")
     works.replaced().requested("advance", 1_200)
     request = queries.payment(works.project.id, 1)
-    with pytest.raises(Refused, match="has_interest"), act() as now:
+    with pytest.raises(Refused, match="has_interest"), begin_write() as now:
         payment_actions.verify_payment(works.as_("worker2"), works.project, request, now)
     tied(works, "finance")
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
-    with pytest.raises(Refused, match="has_interest"), act() as now:
+    with pytest.raises(Refused, match="has_interest"), begin_write() as now:
         payment_actions.release_payment(works.as_("finance"), works.project, request, now)
 
 
@@ -227,7 +227,7 @@ def test_nor_is_asked_to_and_another_is_asked_for(works: Works, pages: ProjectPa
     for one in people_queries.holders(works.project.path, works.now, ("finance",)):
         tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=one.person_id)).one())
     assert "再登记一位" not in pages.letters("admin")
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(
             works.as_("worker1"), works.project, queries.payment(works.project.id, 1), now
         )
@@ -269,7 +269,7 @@ def test_nor_while_a_payment_waits_to_be_checked(works: Works, pages: ProjectPag
     request = queries.payment(works.project.id, works.requested("milestone", 7_000, 2))
     works.pass_days(45)
     assert (wait().due_at, wait().overdue_at) == (None, None)
-    with act() as now:
+    with begin_write() as now:
         payment_actions.verify_payment(works.as_("worker1"), works.project, request, now)
     assert wait().due_at == places.due_after(works.now, works.cycle.pack.settle_days)
 

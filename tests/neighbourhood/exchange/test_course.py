@@ -23,7 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.neighbourhood.exchange import queries
 from micro_projects.web.formatting import ZONE, last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = pytest.mark.integration
@@ -293,7 +293,7 @@ def test_a_worker_takes_a_need_back_for_who_said_so(visits: Visits) -> None:
 def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits) -> None:
     at = listed(visits)
     visits.days(14)
-    with act() as now:
+    with begin_write() as now:
         place, worker = places.place("FT-LH"), again().actor("worker1", now)
         entry = people.entry_of(again().actor("resident05", now).id)
         assert entry is not None

@@ -11,7 +11,7 @@ from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.neighbourhood.exchange import actions, need_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.leafing import leafed
 
 pytestmark = pytest.mark.integration
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.integration
 
 def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> None:
     at, made = partner(visits), []
-    with act() as now:
+    with begin_write() as now:
         resident, worker, firm = (
             people.actor(people.account(login).person_id, now)
             for login in ("resident05", "worker1", "contractor1")
@@ -36,7 +36,7 @@ def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> Non
 
 
 def test_who_signs_after_years_of_renewals_is_listed(visits: Visits) -> None:
-    with act() as now:
+    with begin_write() as now:
         by, firm = (people.actor(people.account(one).person_id, now) for one in ("committee", "contractor1"))
         place, year = places.community("FT-LH"), timedelta(days=365)
         for n in range(200):  # forty partners, five years

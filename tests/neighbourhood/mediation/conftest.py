@@ -12,7 +12,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 OFFICES = {"resident02": "mediator", "moderator2": "mediator", "worker3": "counsel"}
 """The first lives with resident01."""
@@ -22,10 +22,10 @@ def hold(login: str, *roles: str, place: int) -> None:
     """Somebody takes offices."""
     account = people.account(login)
     assert account is not None
-    with act() as now:
+    with begin_write() as now:
         since = now.astimezone(ZONE).date()
         for role in roles:
-            people_actions.hold(CLOCK_ACTOR, place, account.person_id, role, since, None, now)
+            people_actions.add_role_holding(CLOCK_ACTOR, place, account.person_id, role, since, None, now)
 
 
 @pytest.fixture

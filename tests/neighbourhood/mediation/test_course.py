@@ -19,7 +19,7 @@ from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE, last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
 
@@ -275,7 +275,7 @@ def test_a_mediator_whom_both_accepted_still_reads_what_was_broken_off(visits: V
 def term_ends(founded: Founded, login: str) -> None:
     """Somebody mediates no more, from today."""
     db.session.rollback()
-    with act() as now:
+    with begin_write() as now:
         account = people.account(login)
         assert account is not None
         theirs = db.select(RoleHolding).filter_by(person_id=account.person_id)
@@ -343,7 +343,7 @@ def test_parties_have_the_same_days_for_a_successor_however_late_the_clock(
 def test_nobody_is_proposed_who_lives_with_a_party_of_another_community(visits: Visits) -> None:
     counter.give(visits, "neighbour02", "mediator")
     party, housemate = counter.person_of("neighbour01"), counter.person_of("neighbour02")
-    with act():
+    with begin_write():
         people.entry_of(housemate).household = people.entry_of(party).household
     at, code = asked(visits)
     visits.sends("neighbour01", "/private", code=code, willing="yes")
@@ -379,7 +379,7 @@ def test_a_question_that_nobody_answers_is_forgotten_too(visits: Visits) -> None
 @pytest.mark.each_database
 def test_a_late_question_that_was_kept_without_a_limit_is_forgotten_too(visits: Visits) -> None:
     at = visits.sends("resident05", "/c/FT-LH/legal/new", text="房东不退押金怎么办")
-    with act():  # as an earlier version left it
+    with begin_write():  # as an earlier version left it
         db.session.execute(db.text("UPDATE legal_question SET due_at = NULL, late = TRUE"))
     visits.days(5 * 365 + 1)
     assert "房东不退押金" in visits.sees("resident05", at)

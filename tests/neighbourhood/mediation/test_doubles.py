@@ -10,15 +10,15 @@ from micro_projects.community.people import joining_actions
 from micro_projects.community.people import queries as people
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.parametrize("what", ["mediation", "legal"])
 def test_a_double_with_a_confidential_case_has_acted(visits: Visits, what: str) -> None:
     at = visits.sends("resident05", f"/c/FT-LH/{what}/new", kind="housing", text="房东不退押金")
     double, kept = people.persons([counter.person_of(one) for one in ("resident05", "resident06")])
-    with pytest.raises(Refused, match="double_has_acted"), act() as now:
+    with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:
         joining_actions.join(CLOCK_ACTOR, kept, double, now)
-    with act() as now:
+    with begin_write() as now:
         joining_actions.join(CLOCK_ACTOR, double, kept, now)
     assert "房东不退押金" in visits.sees("resident05", at)

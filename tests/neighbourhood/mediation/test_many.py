@@ -8,14 +8,14 @@ from makers.visits import Visits
 from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import Founded
 from micro_projects.neighbourhood.mediation import actions, legal_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.leafing import leafed
 
 pytestmark = pytest.mark.integration
 
 
 def test_the_oldest_of_many_cases_is_reached(visits: Visits, founded: Founded) -> None:
-    with act() as now:
+    with begin_write() as now:
         by, place = founded.actor("resident01", now), places.community("FT-LH")
         made = [actions.request(by, place, "neighbours", "楼上太吵", now).token for _ in range(101)]
     pages = leafed(visits.browser("resident01"), "/private", r'href="/mediations/([^"]+)"')
@@ -24,7 +24,7 @@ def test_the_oldest_of_many_cases_is_reached(visits: Visits, founded: Founded) -
 
 
 def test_the_counsel_reaches_the_question_that_has_waited_longest(visits: Visits, founded: Founded) -> None:
-    with act() as now:
+    with begin_write() as now:
         by, place = founded.actor("resident01", now), places.community("FT-LH")
         made = [legal_actions.ask(by, place, "押金不退怎么办", now).token for _ in range(101)]
     pages = leafed(visits.browser("worker3"), "/private", r'href="/legal/([^"]+)"')

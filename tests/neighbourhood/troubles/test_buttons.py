@@ -18,7 +18,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.rules import ASK_AGAIN, PER_ADDRESS
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -186,7 +186,7 @@ def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
 ) -> None:
     here.begin()
     if throughout:
-        with act():
+        with begin_write():
             cycles.phases(here.cycle_id)["proposing"].ends_at = here.now + ASK_AGAIN + timedelta(days=1)
     visits, matter = Visits(here.app, here.clock), here.trouble()
     at = f"/matters/{matter.code}"

@@ -22,7 +22,7 @@ from micro_projects.proposals.points.rules import Where
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import by_code
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 NEW = "FT-LH-2027-001"
@@ -35,7 +35,7 @@ def visits(here: Neighbourhood) -> Visits:
 
 def carried(here: Neighbourhood, old: Proposal) -> Visits:
     """Deferred, and brought into the next year by its author; everybody's browsers then."""
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
     _open_next(here)
     later = Visits(here.app, here.clock)
@@ -50,7 +50,7 @@ def test_its_pictures_and_its_place_go_with_it(here: Neighbourhood, visits: Visi
     for shows in ("灯杆歪了", "晚上的路口"):
         photo = (BytesIO(picture()), "lamp.jpg")
         visits.sends("resident01", f"/proposals/{old.code}/photos", photo=photo, shows=shows)
-    with act() as now:
+    with begin_write() as now:
         point_actions.set_point(here.as_("worker1"), old, Where((114_503_000, 21_906_500)), now)
     later, new = carried(here, old), by_code(NEW)
     assert [file.alt for _number, file in photos.of(new.id)] == ["灯杆歪了", "晚上的路口"]
@@ -68,7 +68,7 @@ def test_the_matter_it_was_made_of_waits_for_it(here: Neighbourhood, visits: Vis
     old = here.deliberating()
     later = carried(here, old)
     if old.state == "deferred":
-        with act() as now:
+        with begin_write() as now:
             actions.lapse(CLOCK_ACTOR, old, now)
     matter = here.read(matter)
     assert (matter.state, matter.proposal_id) == ("proposed", by_code(NEW).id)
@@ -83,9 +83,9 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
     visits.sends("officer", f"/matters/{matter.code}/price", **{"price-text": "两万多"})
     here.matter_code = here.read(matter).code
     old = here.deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
-    with act() as now:
+    with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
     assert here.read(matter).state == "dispatched"
     _open_next(here)
@@ -101,9 +101,9 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
 
 def test_the_year_it_left_does_not_count_it_as_one_that_came_to_nothing(here: Neighbourhood) -> None:
     old = here.begin().deliberating()
-    with act() as now:
+    with begin_write() as now:
         calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
-    with act() as now:
+    with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
     _open_next(here)
     assert [one.figures.counts["of_approved"] for one in indicators.of_years()] == [0, 1]

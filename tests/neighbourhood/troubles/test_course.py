@@ -15,7 +15,7 @@ from micro_projects.neighbourhood.service_requests import handling_actions, quer
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import actions, joint_actions, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 
 pytestmark = pytest.mark.founded
@@ -64,7 +64,7 @@ def test_a_grid_s_worker_has_the_grid_s_and_nothing_else(here: Neighbourhood) ->
     assert [item.args["code"] for item in desk(here.as_("resident40"), here.now)] == [mine.code]
     assert mine.code not in [item.args["code"] for item in desk(here.as_("worker1"), here.now)]
     for matter in (other, above):
-        with refused("matter_not_yours" if matter is above else "not_allowed"), act() as now:
+        with refused("matter_not_yours" if matter is above else "not_allowed"), begin_write() as now:
             handling_actions.answer(here.as_("resident40"), matter, "好了", now)
     assert here.says(here.answer(mine, "resident40"), True).state == "solved"
 
@@ -82,13 +82,13 @@ def test_late_it_passes_the_four_levels_once_each(here: Neighbourhood) -> None:
 
 def test_who_has_it_sorts_what_no_word_fits(here: Neighbourhood) -> None:
     matter = here.trouble("那个东西又来了")
-    with act() as now:
+    with begin_write() as now:
         joint_actions.sort(here.as_("worker1"), matter, "FT-D1", now)
     matter = here.read(matter)
     assert (matter.office, matter.about_title) == ("officer", "路灯不亮（第1网格）")
-    with refused("matter_sorted"), act() as now:
+    with refused("matter_sorted"), begin_write() as now:
         joint_actions.sort(here.as_("officer"), matter, "FT-D2", now)
-    with act() as now:  # not ours: once, with the reason
+    with begin_write() as now:  # not ours: once, with the reason
         handling_actions.send_back(here.as_("officer"), matter, "是高压线，归区里", now)
     assert here.read(matter).office == "district"
 
@@ -97,7 +97,7 @@ def test_who_sorts_it_to_themselves_has_no_more_days_than_the_list_gives(here: N
     unsorted, known = here.trouble("那个东西又来了"), here.trouble("井盖没了", "resident06")
     limit = max(unsorted.due_at, known.due_at)
     here.pass_days((unsorted.due_at - here.now).total_seconds() / 86_400 - 0.5)
-    with act() as now:
+    with begin_write() as now:
         joint_actions.sort(here.as_("worker1"), here.read(unsorted), "FT-D3", now)
     assert (here.read(unsorted).office, here.read(unsorted).due_at) == ("worker", limit)
 
@@ -105,7 +105,7 @@ def test_who_sorts_it_to_themselves_has_no_more_days_than_the_list_gives(here: N
 def test_what_is_dangerous_keeps_its_one_day_when_it_is_sorted(here: Neighbourhood) -> None:
     matter = here.trouble("灯杆要倒了", duty="danger")
     due = matter.due_at
-    with act() as now:
+    with begin_write() as now:
         joint_actions.sort(here.as_("worker1"), matter, "FT-D1", now)
     matter = here.read(matter)
     assert (matter.office, matter.due_at) == ("officer", due)
@@ -116,11 +116,11 @@ def test_two_levels_handle_it_together(here: Neighbourhood) -> None:
     assert acts(matter) == ["report", "invite"]
     assert told(here, "officer", "请您协办")
     assert matter.code in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
-    with refused("matter_invited"), act() as now:
+    with refused("matter_invited"), begin_write() as now:
         joint_actions.ask_help(here.as_("worker1"), matter, "officer", now)
-    with refused("matter_not_invited"), act() as now:
+    with refused("matter_not_invited"), begin_write() as now:
         joint_actions.do_part(here.as_("district"), matter, "看过了", now)
-    with act() as now:
+    with begin_write() as now:
         joint_actions.do_part(here.as_("officer"), matter, "新井盖送到了", now)
     assert matter.code not in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
     assert here.answer(here.read(matter), "worker1").state == "answered"
@@ -129,9 +129,9 @@ def test_two_levels_handle_it_together(here: Neighbourhood) -> None:
 @pytest.mark.each_database
 def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood, client) -> None:
     matter = here.trouble()
-    with act() as now:
+    with begin_write() as now:
         actions.join_in(here.as_("resident06"), matter, now)
-    with refused("matter_yours_already"), act() as now:
+    with refused("matter_yours_already"), begin_write() as now:
         actions.join_in(here.as_("resident06"), matter, now)
     matter = here.answer(here.read(matter), "officer")
     assert told(here, "resident06", "有了答复")
@@ -143,17 +143,17 @@ def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood,
         )
     assert matter.state == "failed"
     assert '<a href="/c/FT-LH">可以写成提案' in client.get(f"/matters/{matter.code}").text
-    with refused("matter_not_open"), act() as now:
+    with refused("matter_not_open"), begin_write() as now:
         actions.join_in(here.as_("resident07"), matter, now)
 
 
 def test_a_place_outside_is_refused(here: Neighbourhood) -> None:
     place = here.founded.place()
-    with refused("matter_no_spot"), act() as now:
+    with refused("matter_no_spot"), begin_write() as now:
         actions.report(here.as_("resident05"), place, "灯坏了", now, spot=Spot((1, 1)))
-    with refused("matter_no_grid"), act() as now:
+    with refused("matter_no_grid"), begin_write() as now:
         actions.report(here.as_("resident05"), place, "灯坏了", now, spot=Spot(grid="FT-XM"))
-    with refused("no_list_line"), act() as now:
+    with refused("no_list_line"), begin_write() as now:
         actions.report(here.as_("resident05"), place, "灯坏了", now, duty="FT-D99")
 
 
@@ -170,7 +170,7 @@ def test_five_of_a_kind_raise_one_signal(here: Neighbourhood) -> None:
     signal = queries.by_id(last.signal_id)
     assert (signal.kind, signal.office, signal.about_title) == ("signal", "worker", "井盖缺失（莲花社区）")
     assert told(here, "officer", "请您协办")
-    assert len(queries.course(signal)) == 6 + 2  # what each reported, what is done
+    assert len(queries.load_history(signal)) == 6 + 2  # what each reported, what is done
     assert here.as_("worker1").name in signals.in_charge(signal, here.now)
     signal = here.says(here.answer(signal, "worker1"), False, "resident07")  # any of them
     assert (signal.state, signal.reopened) == ("dispatched", 1)

@@ -22,7 +22,7 @@ from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.preview import SEEN
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -43,12 +43,12 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     assert "由大家来定" in text(signed_in(client, "resident01").get(f"/matters/{matter.code}"))
     proposal = here.selected()  # whoever drafts does it with the one press
     assert here.read(matter).state == "proposed"
-    with act() as now:
+    with begin_write() as now:
         ruling = Ruling(True, "街办〔2026〕3 号", here.today(), "")
         decision_actions.decide(here.as_("officer"), by_code(proposal.code), ruling, now)
     assert here.read(matter).state == "built"
     here.code = proposal.code
-    with act() as now:
+    with begin_write() as now:
         calls.emit("project_unsolved", "project", here.project, CLOCK_ACTOR, now)
     again = newest()
     for code in (matter.code, again.code):
@@ -99,7 +99,7 @@ def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
     assert "要新立一根灯杆" in page
     assert signed_in(client, "resident06").post(f"/matters/{matter.code}/propose").status_code == 409
     draft = db.session.get_one(Matter, matter.id).proposal_id
-    with act() as now:  # thought better of it
+    with begin_write() as now:  # thought better of it
         code = sent.headers["Location"].split("/")[-2]
         assert by_code(code).id == draft
         proposal_actions.withdraw(here.as_("resident05"), by_code(code), now)
@@ -123,7 +123,7 @@ def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neig
     here.begin(Pack(resolve_by="council"))
     here.matter_code = priced(here, client).code
     proposal = here.selected()
-    with act() as now:
+    with begin_write() as now:
         ruling = Ruling(True, "街办〔2026〕3 号", here.today(), "")
         decision_actions.decide(here.as_("officer"), by_code(proposal.code), ruling, now)
     letters = text(signed_in(client, "resident05").get("/letters"))

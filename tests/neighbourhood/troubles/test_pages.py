@@ -14,7 +14,7 @@ from makers.troubles import Neighbourhood
 from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.lists.models import ServiceRating
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 FORM = "/c/FT-LH/matters/new"
@@ -115,5 +115,5 @@ def test_a_new_edition_comes_as_a_table(here: Neighbourhood, client) -> None:
 def test_the_database_lets_nobody_else_rate(here: Neighbourhood) -> None:
     said = {"code": "FT-LH-S1", "place_id": here.founded.community, "word": "good", "at": here.now}
     other = ServiceRating(person_id=here.as_("neighbour01").id, **said)
-    with pytest.raises(IntegrityError, match="service_rating_on_roll refused"), act():
+    with pytest.raises(IntegrityError, match="service_rating_on_roll refused"), begin_write():
         db.session.add(other)

@@ -17,7 +17,7 @@ from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.actions import Stranger
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -58,7 +58,7 @@ def test_the_clock_brings_neighbours_whom_a_signal_left_behind(here: Neighbourho
     visits.presses("resident20", f"/matters/{first.code}", "/also")
     here.trouble("井盖缺失", "resident03")
     signal = raised(here)
-    with act() as now:  # as an earlier release took it in: its neighbour still points at it
+    with begin_write() as now:  # as an earlier release took it in: its neighbour still points at it
         taken = {"state": "joined", "state_since": now, "joined_id": signal.id, "signal_id": signal.id}
         db.session.execute(db.update(Matter).where(Matter.id == first.id).values(**taken, due_at=None))
     assert here.as_("resident20").id not in queries.reporters(signal)
@@ -106,7 +106,7 @@ def test_an_answer_shows_the_words_that_its_page_and_the_phone_showed(
 
 def priced(here: Neighbourhood, signal: Matter) -> str:
     """What a proposal or an urgent order of it begins with."""
-    with act() as now:
+    with begin_write() as now:
         proposing_actions.price(here.as_("worker1"), signal, "要换二十个", now)
     return proposing_actions.words(here.read(signal)).problem
 
@@ -114,10 +114,10 @@ def priced(here: Neighbourhood, signal: Matter) -> str:
 def test_a_proposal_takes_each_public_report_once_and_none_unseen_or_hidden(here: Neighbourhood) -> None:
     rude = queries.turns(here.trouble("井盖缺失，都怪老王", "resident07").id)[0].id
     ground = next(iter(GROUNDS))
-    with act() as now:
+    with begin_write() as now:
         words = db.session.scalars(db.select(Contribution).filter_by(kind="matter", said_id=rude)).one()
         review_actions.report(here.as_("resident30"), words, ground, "骂人", now)
-    with act() as now:
+    with begin_write() as now:
         review = db.session.scalars(db.select(WordsReview)).one()
         review_actions.decide(here.as_("moderator"), review, True, ground, "点名指责邻居", now)
     signal = with_unseen_words(here)
@@ -163,7 +163,7 @@ def test_what_is_sorted_by_hand_counts_and_so_does_what_came_before_a_new_editio
     here: Neighbourhood, visits: Visits
 ) -> None:
     first, *_ = (here.trouble("井盖缺失", f"resident{number}") for number in range(10, 14))
-    with act() as now:
+    with begin_write() as now:
         lists.publish(here.as_("officer"), places.place("FT"), "duties", DUTIES[1:], now)
     assert first.code in dict(queries.others_open(here.trouble("井盖缺失", "resident10")))
     last = here.trouble("地上有个洞")
@@ -188,12 +188,12 @@ def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: N
 
     here.begin().trouble()
     advert = here.trouble("低价装修，欢迎来店", "resident07")
-    with act() as now:
+    with begin_write() as now:
         said = {"kind": "matter", "said_id": queries.turns(advert.id)[0].id}
         words = db.session.scalars(db.select(Contribution).filter_by(**said)).one()
         review_actions.report(here.as_("resident30"), words, "advertising", "广告", now)
     assert reported() == 2
-    with act() as now:
+    with begin_write() as now:
         review = db.session.scalars(db.select(WordsReview)).one()
         review_actions.decide(here.as_("moderator"), review, True, "advertising", "是广告", now)
     assert reported() == 1

@@ -33,7 +33,7 @@ from micro_projects.proposals.proposal.notifications import NOT_RATIFIED
 from micro_projects.proposals.proposal.queries import by_code, by_id
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run as verify
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -56,7 +56,7 @@ def ratify(here: Neighbourhood, matter: Matter, choice: str) -> str:
     assert matter.proposal_id is not None
     (due,) = calls("agenda_due", "proposal.ratify", here.founded.community, here.now)
     assert due.subject.id == matter.proposal_id
-    with act() as now:
+    with begin_write() as now:
         moderator = here.as_("moderator")
         calls("motion_decided", "proposal.ratify", matter.proposal_id, choice, moderator, now)
     return by_id(matter.proposal_id).state
@@ -111,11 +111,11 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
     notice = type("Notice", (), {"kind": "E8", "code": f"{here.cycle.code}-E8"})
     posted = notices.newest(proposal.id, "E8")
     assert posted is not None
-    with act() as now:
+    with begin_write() as now:
         file_objection(here.as_("resident02"), posted[0], Said(proposal.ref, "不急。"), now)
     first = "街道按应急立项，但有异议没有办结，暂时不能开工：街道最迟"
     assert first in client.get(f"/proposals/{proposal.code}").text
-    with act() as now:
+    with begin_write() as now:
         calls("objection_upheld", "proposal", proposal.id, notice, "substance", here.as_("officer2"), now)
     assert by_code(proposal.code).state == "withdrawn"
     assert here.read(matter).state == "dispatched"
@@ -139,7 +139,7 @@ def test_the_reserve_pays_for_nothing_else(here: Neighbourhood) -> None:
     here.begin()
     waits = here.draft()
     said = (waits, waits.estimate, "", here.as_("officer"))
-    with pytest.raises(IntegrityError, match="posting_urgent refused"), act() as now:
+    with pytest.raises(IntegrityError, match="posting_urgent refused"), begin_write() as now:
         project_actions.bear(*said, now, urgent=True)
 
 
@@ -188,7 +188,7 @@ def test_a_second_objection_is_upheld_as_the_first(here: Neighbourhood, client) 
 
 def decided_early(here: Neighbourhood, proposal: Proposal, carried: bool) -> None:
     """As an earlier release let the council do."""
-    with act() as now:
+    with begin_write() as now:
         urgent_actions.decided(proposal, carried, here.as_("moderator"), now)
 
 
@@ -223,7 +223,7 @@ def test_a_letter_found_after_the_project_was_born_is_no_objection(here: Neighbo
 def letter_taken_late(here: Neighbourhood, proposal: Proposal) -> str:
     """As an earlier release took one after the project was born: its address."""
     notice = newest(proposal, "E8")
-    with act() as now:
+    with begin_write() as now:
         row = Objection(
             code=f"{notice.code}-O1",
             number=1,

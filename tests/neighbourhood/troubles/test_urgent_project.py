@@ -19,7 +19,7 @@ from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.troubles import actions
 from micro_projects.proposals.similar.queries import similar
 from micro_projects.supervision.oversight.rules import CHECKS
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 CODE = "FT-LH-2026-001"
@@ -76,7 +76,7 @@ def test_nothing_about_its_project_says_that_residents_voted(born, here: Neighbo
 def test_judged_unsolved_it_is_asked_of_who_reported_it_and_not_of_its_worker(
     born, here: Neighbourhood
 ) -> None:
-    with act() as now:
+    with begin_write() as now:
         calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
     again = here.answer(queries.matter(f"{CODE}-M1"), "worker1")
     assert here.says(again, solved=True).state == "solved"
@@ -120,11 +120,11 @@ def test_judged_unsolved_it_is_not_asked_of_who_closed_their_account(
     here.begin()
     matter = here.trouble("井盖没了", grid="FT-LH-G2")
     if neighbour:
-        with act() as now:
+        with begin_write() as now:
             actions.join_in(here.as_(neighbour), matter, now)
     Visits(here.app, here.clock).sends("officer", f"/matters/{matter.code}/urgent", **WHY)
     here.pass_days(8)
-    with act() as now:
+    with begin_write() as now:
         own_data.close_account(here.as_("resident05"), now)
         calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
     assert queries.matter(f"{CODE}-M1").reporter_id == here.as_(asked).id
@@ -132,7 +132,7 @@ def test_judged_unsolved_it_is_not_asked_of_who_closed_their_account(
 
 @pytest.mark.each_database
 def test_judged_unsolved_it_does_not_tell_the_counter_who_reported_it(born, here: Neighbourhood) -> None:
-    with act() as now:
+    with begin_write() as now:
         calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
     entry = people.entry_of(born.reporter_id)
     assert f"{CODE}-M1" not in Visits(here.app, here.clock).sees("worker2", f"/c/FT-LH/counter/{entry.code}")

@@ -24,7 +24,7 @@ def written() -> Iterator[str]:
     """The acts named where the journal is written to."""
     for path in Path(micro_projects.__file__).parent.rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text("utf-8"))):
-            if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "write":
+            if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "write_audit_entry":
                 for part in node.args:
                     if isinstance(part, ast.Constant) and ACT.fullmatch(str(part.value)):
                         yield str(part.value)

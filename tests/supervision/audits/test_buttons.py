@@ -9,11 +9,11 @@ from supervision.audits.test_audit import opened, part
 
 from makers.oversight import Watched
 from makers.visits import Visits
-from micro_projects.community.people.actions import hold
+from micro_projects.community.people.actions import add_role_holding
 from micro_projects.execution.procurement import actions as procurement
 from micro_projects.supervision.audits import queries, sample_actions
 from micro_projects.supervision.oversight.findings import actions as findings
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -59,7 +59,7 @@ def test_a_hearing_is_on_a_desk_for_as_long_as_one_can_answer(works: Watched) ->
 
 def test_two_contracts_of_one_number_are_two_in_the_sample_and_in_the_report(works: Watched) -> None:
     works.drawn().registered().procuring().quoted().awarded().contracted().executing().replaced()
-    with act() as now:
+    with begin_write() as now:
         procurement.reinvite(works.as_("officer"), works.project, "再邀请", now + timedelta(days=7), now)
     works.quoted(contractor2=16_000).awarded("contractor2").contracted()
     audit = opened(works)
@@ -69,7 +69,7 @@ def test_two_contracts_of_one_number_are_two_in_the_sample_and_in_the_report(wor
     assert second == f"{first}#2"
     visits.sends("auditor", f"{at}/samples", what="contracts", size="1")  # one of them again
     for item in [(one.sample, one.rank) for one in queries.items(audit.id)]:
-        with act() as now:
+        with begin_write() as now:
             seen = (works.as_("auditor"), audit, "合同", "没有签字", now)
             sample_actions.write_paper(*seen, item=item, outcome="exception")
     visits.presses("auditor", at, "/hear", draft="初稿")
@@ -96,7 +96,7 @@ def test_an_audit_is_made_longer_and_given_up_in_public(works: Watched) -> None:
 def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
     audit, who = opened(works), works.as_("auditor")
     visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
-    with act() as now:
+    with begin_write() as now:
         made = [findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now) for _ in range(3)]
         findings.drop(who, made.pop(), "看错了", now)
         for one in made:
@@ -133,15 +133,17 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
 def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched) -> None:
     visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
     who = works.as_("auditor")
-    with act() as now:
+    with begin_write() as now:
         one = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
         findings.answer(works.as_("worker1"), one, "已补", now)
         findings.close(who, one, "", now)
     visits.presses("auditor", at, f"/follow-ups/{one.code}", due=day(works, 1))
     visits.days(1)
     assert "该做后续检查" in visits.sees("auditor", "/desk")
-    with act() as now:
-        hold(works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now)
+    with begin_write() as now:
+        add_role_holding(
+            works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now
+        )
     assert "该做后续检查" not in visits.sees("auditor", "/desk")
 
 
@@ -149,14 +151,16 @@ def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched)
 def test_only_who_may_look_again_is_reminded(works: Watched, handles: bool) -> None:
     visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
     who = works.as_("auditor")
-    with act() as now:
+    with begin_write() as now:
         one = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
         findings.answer(works.as_("worker1"), one, "已补", now)
         findings.close(who, one, "", now)
     visits.presses("auditor", at, f"/follow-ups/{one.code}", due=day(works, 1))
     if handles:
-        with act() as now:
-            hold(works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now)
+        with begin_write() as now:
+            add_role_holding(
+                works.as_("admin"), works.founded.community, who.id, "worker", works.today(), None, now
+            )
     visits.days(1)
     assert ("到了后续检查的日期" in visits.sees("auditor", "/letters")) != handles
 

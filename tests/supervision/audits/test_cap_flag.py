@@ -11,7 +11,7 @@ from makers.proposals import TEXT
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions
 from micro_projects.supervision.audits.flags import queries as flag_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -21,6 +21,6 @@ def test_a_proposal_that_was_withdrawn_and_made_anew_is_one_work(works: Watched)
     first = works.submitted(words)
     works.submitted(words)
     assert len(flag_queries.near_cap(here, flag_queries.packs(here))) == 2
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(works.as_("resident01"), first, now)
     assert flag_queries.near_cap(here, flag_queries.packs(here)) == []

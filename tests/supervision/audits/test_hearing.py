@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits import queries
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -91,9 +91,11 @@ def test_an_auditor_who_handles_the_place_is_heard_and_reads_no_papers(works: Wa
     visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
     paper = {"title": "怀疑拆分", "text": "两份合同同一天签", "document": (BytesIO(picture()), "a.jpg")}
     visits.sends("auditor", f"{at}/papers/new", **paper)
-    with act() as now:
+    with begin_write() as now:
         place, person = works.founded.community, works.person("officer")
-        people_actions.hold(works.as_("admin"), place, person, "auditor", works.today(), None, now)
+        people_actions.add_role_holding(
+            works.as_("admin"), place, person, "auditor", works.today(), None, now
+        )
     for tail in ("/papers", "/papers/new"):
         visits.sees("officer", at + tail, 404)
     assert "/papers" not in visits.opens("officer", at).html

@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.supervision.audits.flags import desk_reading
 from micro_projects.supervision.audits.flags import rules as flag_rules
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
 
@@ -90,8 +90,8 @@ def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) 
     from micro_projects.community.people import actions as people_actions
 
     works.drawn()
-    with act() as now:
-        people_actions.hold(
+    with begin_write() as now:
+        people_actions.add_role_holding(
             works.as_("admin"),
             works.founded.other,
             works.person("resident50"),
@@ -183,8 +183,8 @@ def test_unmasking_is_a_post_with_a_reason_journalled_and_counted_publicly(works
 def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(works: Watched, client) -> None:
     ready = prepare(BytesIO(picture()))
     place = works.founded.place()
-    with act() as now:
-        row = file_actions.keep(
+    with begin_write() as now:
+        row = file_actions.attach_file(
             works.as_("worker1"), ready, None, place.id, place.path, "报价单", now, public=False
         )
         token = row.token
@@ -217,9 +217,9 @@ def test_working_papers_lead_to_their_attachments(works: Watched, client) -> Non
         assert client.post(f"{address}/papers/new", data=written).status_code == 303
     links = re.findall(r'href="(/files/[^"]+)"', text(client.get(f"{address}/papers")))
     assert [client.get(link).mimetype for link in links] == ["image/jpeg", "application/pdf"]
-    with act() as now:
+    with begin_write() as now:
         colleague = works.as_("resident10").id
-        people_actions.hold(
+        people_actions.add_role_holding(
             CLOCK_ACTOR, works.founded.place().id, colleague, "auditor", now.date(), None, now
         )
     page = text(signed_in(client, "resident10").get(f"{address}/papers"))
@@ -239,9 +239,9 @@ def test_an_auditor_of_elsewhere_reads_no_working_paper(works: Watched, client) 
     client.post(form, data={"title": "公示张贴", "text": "看了照片", "outcome": "clean"})
     assert "看了照片" in text(client.get(form))
     assert client.get(f"{address}/papers/new?sample=1&rank={10**30}").status_code in (200, 404)
-    with act() as now:
+    with begin_write() as now:
         elsewhere = places.place("FT-XM")
-        people_actions.hold(
+        people_actions.add_role_holding(
             CLOCK_ACTOR, elsewhere.id, works.person("resident09"), "auditor", works.today(), None, now
         )
     signed_in(client, "resident09")

@@ -6,7 +6,7 @@ import pytest
 
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.voting.results import actions as result_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import papers
 from support.voting import Story
 
@@ -38,6 +38,6 @@ def test_a_void_round_is_neither_named_nor_a_measure_for_its_repetition(inside, 
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
     story.cast("resident01", *story.codes)
-    with act() as now:
+    with begin_write() as now:
         result_actions.void(story.actor("moderator"), story.round, "channel", now)
     assert flag_queries.channels([story.round.path]) == {}

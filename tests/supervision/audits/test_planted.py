@@ -20,7 +20,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.supervision.audits.flags import money_queries, shown
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.oversight.findings import queries as findings
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -49,7 +49,7 @@ def slowly_paid(bank: Bank) -> None:
     number = bank.requested("advance", 4_000)
     for login, do in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
         bank.clock.forward(timedelta(days=1))
-        with act() as now:
+        with begin_write() as now:
             do(bank.as_(login), bank.project, projects.payment(bank.project.id, number), now)
 
 
@@ -58,7 +58,7 @@ def quoted(bank: Bank, **yuan: int) -> str:
     bank.born().procuring().quoted(**yuan)
     firm = projects.contractor_of(bank.as_(min(yuan, key=lambda login: yuan[login])).id)
     assert firm is not None
-    with act() as now:
+    with begin_write() as now:
         award_actions.award(bank.as_("officer"), bank.project, firm.id, "报价最低", now)
     return bank.code
 
@@ -85,7 +85,7 @@ def test_what_the_rules_let_through_is_named_on_the_desk(bank: Bank) -> None:
 
 @pytest.mark.unhung
 def test_a_finding_about_an_urgent_projects_notice_is_about_its_cycle(works: Watched) -> None:
-    with act() as now:
+    with begin_write() as now:
         officer, worker = works.as_("officer"), works.as_("worker1")
         urgent_actions.order(officer, worker.id, works.cycle, TEXT, now, matter=None)
     late = flag_queries.late_postings([works.cycle.path], works.now + timedelta(days=7))
@@ -117,7 +117,7 @@ def test_two_communities_of_one_name_are_two(bank: Bank) -> None:
 
     name = bank.place.name
     assert named() == {name}
-    with act() as now:
+    with begin_write() as now:
         other = place_actions.add_place(
             CLOCK_ACTOR, places.district(), "subdistrict", "DH", "东湖街道", "", now
         )

@@ -13,7 +13,7 @@ from micro_projects.execution.contracts import variation_actions
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries, money_rules, rules, shown
 from micro_projects.supervision.audits.flags import queries as flag_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -32,7 +32,7 @@ def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     made.oversee()
     pages = ProjectPages(made.to_execution())
     pages.vary(500)
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(made.as_("officer"), made.project, now)
     made.verified(1).replaced()
     pages.next_firm("contractor2", 5_000)
@@ -105,7 +105,7 @@ def test_a_firm_with_five_works_is_named_though_it_lost_one(dear_works: Works) -
 
 def test_variations_just_under_the_limit_are_named_after_their_contract_ended(dear_works: Works) -> None:
     ProjectPages(dear_works).vary(2_900)
-    with act() as now:
+    with begin_write() as now:
         variation_actions.confirm_variation(dear_works.as_("officer"), dear_works.project, now)
     (row,) = named(dear_works.replaced(), "varied")
     assert (row.contract, row.varied) == (Money.yuan(30_000), Money.yuan(2_900))

@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import answer_actions, queries, rules
 from micro_projects.supervision.evaluations.answer_actions import Said
 from micro_projects.supervision.evaluations.desk import desk
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.crowd import at_once
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -32,7 +32,7 @@ YES = Said(solved=True, satisfaction=5)
 
 
 def refused(code: str, do: Callable[..., Any], by: Actor, project: Project, *args: Any) -> None:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(by, project, *args, now)
     assert caught.value.refusal.code == code
 
@@ -56,7 +56,7 @@ def test_one_answer_over_all_channels_and_at_once(works: Works) -> None:
     def taking(do: Callable[..., Any], by: Actor, *args: Any) -> Callable[[], Any]:
         def work() -> Any:
             project = db.session.get_one(Project, project_id)
-            with act() as now:
+            with begin_write() as now:
                 return do(by, project, *args, now)
 
         return work
@@ -77,14 +77,14 @@ def test_one_answer_over_all_channels_and_at_once(works: Works) -> None:
 def test_a_call_shows_one_number_to_one_worker(works: Works) -> None:
     works.evaluating()
     project, one, two = works.project, works.as_("worker1"), works.as_("worker2")
-    with act() as now:
+    with begin_write() as now:
         first = answer_actions.give_call(one, project, now).rank
-    with act() as now:
+    with begin_write() as now:
         assert answer_actions.give_call(two, project, now).rank != first
-    with act() as now:
+    with begin_write() as now:
         answer_actions.note_call(one, project, "answered", YES, now)
     refused("not_your_call", answer_actions.note_call, one, project, "answered", YES)
-    with act() as now:
+    with begin_write() as now:
         answer_actions.note_call(two, project, "declined", None, now)
     made = queries.newest(project.id)
     assert made is not None
@@ -97,7 +97,7 @@ def test_who_was_not_drawn_is_counted_apart(works: Works) -> None:
     works.evaluating()
     drawn = {who.id for who in works.drawn()}
     own = next(who for n in range(1, 61) if (who := works.as_(f"resident{n:02d}")).id not in drawn)
-    with act() as now:
+    with begin_write() as now:
         answer_actions.answer(own, works.project, Said(solved=False, satisfaction=1), now)
     made = queries.newest(works.project.id)
     assert made is not None
@@ -147,7 +147,7 @@ def test_nothing_leads_from_an_answer_to_a_person(works: Works) -> None:
 
 def put_back(works: Works, who: Actor) -> Actor:
     """Taken off the roll, and entered again."""
-    with act() as now:
+    with begin_write() as now:
         entry = db.session.get_one(RollEntry, who.rolls[0].entry_id)
         remove_from_roll(works.as_("worker1"), places.by_id(entry.place_id), entry, "重复登记", now)
         enrol(entry.place_id, entry.grid_id, who.id, entry.household, now)
@@ -159,14 +159,14 @@ def put_back(works: Works, who: Actor) -> Actor:
 def test_who_is_put_back_on_the_roll_answers_once_and_as_drawn(works: Works) -> None:
     works.evaluating()
     first, second = works.drawn()[:2]
-    with act() as now:
+    with begin_write() as now:
         answer_actions.answer(first, works.project, YES, now)
     first, second = put_back(works, first), put_back(works, second)
     refused(rules.ANSWERED.code, answer_actions.answer, first, works.project, YES)
     course = queries.courses(works.project.id)[0]
     assert queries.mine(course, first.id, first.rolls[0].entry_id)[1:] == (True, True)
     assert [len(desk(who, works.now)) for who in (first, second)] == [0, 1]
-    with act() as now:
+    with begin_write() as now:
         answer_actions.answer(second, works.project, YES, now)
     assert course.evaluation is not None
     assert queries.counted(course.evaluation.id) == {True: rules.Tally(2, 2, 10), False: rules.Tally()}
@@ -176,7 +176,7 @@ def test_who_is_put_back_on_the_roll_answers_once_and_as_drawn(works: Works) -> 
 def test_who_left_the_roll_is_not_pressed_for_an_answer(works: Works) -> None:
     works.evaluating()
     who, *others = works.drawn()
-    with act() as now:
+    with begin_write() as now:
         entry = db.session.get_one(RollEntry, who.rolls[0].entry_id)
         remove_from_roll(works.as_("worker1"), places.by_id(entry.place_id), entry, "迁出", now)
         enrol(works.as_("neighbour01").rolls[0].place_id, None, who.id, "1栋101", now)
@@ -186,7 +186,7 @@ def test_who_left_the_roll_is_not_pressed_for_an_answer(works: Works) -> None:
     made = queries.newest(works.project.id)
     assert made is not None
     assert [one.person_id for one in queries.silent(made.id)] == [one.id for one in others]
-    with act() as now:
+    with begin_write() as now:
         assert answer_actions.give_call(works.as_("worker1"), works.project, now).rank == 2
 
 

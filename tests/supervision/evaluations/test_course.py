@@ -19,7 +19,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.supervision.evaluations import checks, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -126,7 +126,7 @@ def test_the_number_that_nobody_enters_is_waited_for_in_public(works: Works) -> 
 
 def test_whose_proposal_was_merged_into_it_is_not_drawn(works: Works) -> None:
     other = works.draft(TEXT, "resident02")
-    with act():
+    with begin_write():
         other.merged_into_id = works.project.proposal_id
     assert works.as_("resident02").id not in queries.population(works.project, 60).people
     assert works.as_("resident03").id in queries.population(works.project, 60).people
@@ -135,7 +135,7 @@ def test_whose_proposal_was_merged_into_it_is_not_drawn(works: Works) -> None:
 def test_the_second_asking_does_not_undo_the_step_that_closed_the_project(works: Works) -> None:
     def step() -> dict[str, Any]:
         with works.app.test_request_context():
-            return course(page_queries.whole(works.code))[-1]
+            return course(page_queries.load_project_page(works.code))[-1]
 
     works.evaluating().answered(10).pass_days(16)
     closed = step()["when"]

@@ -19,7 +19,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.library import actions, queries
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.supervision.library.rules import Measure
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.plain_sql import sql
 from support.statements import counted
@@ -133,7 +133,7 @@ def test_the_database_knows_what_it_cost(works: Works) -> None:
 
 
 def test_the_guidance_repeats_the_number_as_it_was_typed(works: Works, client: Client) -> None:
-    with act() as now:
+    with begin_write() as now:
         actions.write_lesson(works.as_("worker1"), works.project, "先量好", Measure("座椅", "米", 4_000), now)
     typed = {"title": TEXT.title, "wish": f"{TEXT.wish}每张长2.05米。", "kind": "goods"}
     assert "您写了2.05米" in client.get("/c/FT-LH/costs", query_string=typed).get_data(as_text=True)

@@ -22,14 +22,14 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_actions as seats
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 
 pytestmark = pytest.mark.founded
 
 
 def refusal(do, *args) -> str:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(*args, now)
     return caught.value.refusal.code
 
@@ -86,8 +86,8 @@ def test_who_is_not_on_the_roll_cannot(works: Watched, login: str, code: str) ->
 @pytest.mark.parametrize("role", sorted(rules.NOT_FREE))
 def test_who_handles_projects_cannot_even_as_a_resident(works: Watched, role: str) -> None:
     works.born()
-    with act() as now:
-        people_actions.hold(
+    with begin_write() as now:
+        people_actions.add_role_holding(
             works.as_("admin"),
             works.founded.community,
             works.person("resident11"),
@@ -103,8 +103,8 @@ def test_who_handles_projects_cannot_even_as_a_resident(works: Watched, role: st
 
 def test_who_came_to_handle_projects_after_consenting_is_not_in_the_lot(works: Watched) -> None:
     works.called()
-    with act() as now:
-        people_actions.hold(
+    with begin_write() as now:
+        people_actions.add_role_holding(
             works.as_("admin"),
             works.founded.community,
             works.person("resident11"),
@@ -129,13 +129,13 @@ def test_who_came_to_have_an_interest_before_the_draw_is_passed_over(works: Watc
 
 def test_consent_twice_withdrawn_and_late(works: Watched) -> None:
     works.born()
-    with act() as now:
+    with begin_write() as now:
         actions.consent(works.as_("resident11"), works.project, now)
     assert refusal(actions.consent, works.as_("resident11"), works.project) == "already_in"
-    with act() as now:
+    with begin_write() as now:
         actions.withdraw(works.as_("resident11"), works.project, now)
     assert refusal(actions.withdraw, works.as_("resident11"), works.project) == "not_in"
-    with act() as now:
+    with begin_write() as now:
         actions.consent(works.as_("resident11"), works.project, now)
     works.pass_days(5)
     assert refusal(actions.withdraw, works.as_("resident11"), works.project) == "call_over"
@@ -188,7 +188,7 @@ def test_who_leaves_is_replaced_by_the_next(works: Watched) -> None:
     works.drawn()
     first, second = works.seated()
     following = works.standing_by()[0]
-    with act() as now:
+    with begin_write() as now:
         seats.leave(works.as_(first), works.project, now)
     assert works.seated() == [second, following]
     assert not works.as_(first).holds(frozenset({"supervisor"}), works.project.path)
@@ -198,10 +198,10 @@ def test_who_leaves_is_replaced_by_the_next(works: Watched) -> None:
 def test_silence_calls_the_next_but_never_leaves_nobody(works: Watched) -> None:
     works.drawn(VOLUNTEERS[:4])
     gone, next_two = works.seated(), works.standing_by()
-    with act() as now:
+    with begin_write() as now:
         calls.emit("supervisor_silent", "project", works.project.id, "cosign", works.as_("worker1"), now)
     assert works.seated() == next_two
-    with act() as now:
+    with begin_write() as now:
         calls.emit("supervisor_silent", "project", works.project.id, "cosign", works.as_("worker1"), now)
     assert works.seated() == next_two
     assert not set(gone) & set(works.seated())
@@ -210,7 +210,7 @@ def test_silence_calls_the_next_but_never_leaves_nobody(works: Watched) -> None:
 def test_with_nobody_standing_by_a_new_lot_is_due_and_late_ones_are_disclosed(works: Watched) -> None:
     works.drawn(VOLUNTEERS[:4])
     for login in [*works.seated(), *works.standing_by()][:3]:
-        with act() as now:
+        with begin_write() as now:
             seats.leave(works.as_(login), works.project, now)
     assert len(works.seated()) == 1
     assert queries.supervision(works.project.id).lot_due_at is not None
@@ -249,9 +249,9 @@ def test_a_late_first_lot_is_disclosed_once(works: Watched) -> None:
 )
 def test_the_database_keeps_who_supervises(works: Watched, statement: str) -> None:
     works.drawn()
-    with act() as now:
+    with begin_write() as now:
         seats.leave(works.as_(works.seated()[0]), works.project, now)
-    with pytest.raises(Exception, match="refused"), act():
+    with pytest.raises(Exception, match="refused"), begin_write():
         db.session.execute(db.text(statement))
 
 
@@ -260,9 +260,9 @@ def test_the_contractor_cannot_be_seated_whatever_writes_it(works: Watched) -> N
     seat = db.session.scalars(db.select(Supervisor).where(Supervisor.state == "reserve")).first()
     assert seat is not None
     number, person = seat.id, seat.person_id
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE project SET author_id = :p"), {"p": person})
-    with pytest.raises(Exception, match="seat_not_own refused"), act():
+    with pytest.raises(Exception, match="seat_not_own refused"), begin_write():
         db.session.execute(db.text("UPDATE supervisor SET state = 'serving' WHERE id = :i"), {"i": number})
 
 
@@ -271,7 +271,7 @@ def test_the_lot_leaves_the_desks_when_the_project_is_terminated(works: Watched,
     page = f"/lots/{lot.code}"
     assert desk_lines(works.as_("worker1"), works.now, "公开抽签")
     works.terminating()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert works.project.state == "terminated"
     assert not desk_lines(works.as_("worker1"), works.now, "公开抽签")

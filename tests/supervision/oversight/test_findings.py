@@ -15,19 +15,19 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import actions, queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
 
 def refusal(do, *args) -> str:
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         do(*args, now)
     return caught.value.refusal.code
 
 
 def done(do, *args) -> None:
-    with act() as now:
+    with begin_write() as now:
         do(*args, now)
 
 
@@ -67,8 +67,8 @@ def test_who_was_not_drawn_raises_nothing(drawn: Watched, login: str) -> None:
 def test_a_supervisor_of_another_project_raises_nothing(drawn: Watched) -> None:
     stranger = drawn.standing_by()[0]
     done_at = drawn.today()
-    with act() as now:
-        people_actions.hold(
+    with begin_write() as now:
+        people_actions.add_role_holding(
             drawn.as_("admin"),
             drawn.founded.community,
             drawn.person(stranger),
@@ -90,7 +90,7 @@ def test_a_supervisor_who_came_to_have_an_interest_acts_no_more(drawn: Watched) 
 
 
 def test_affairs_ask_and_auditors_find_about_anything_in_their_places(drawn: Watched) -> None:
-    with act() as now:
+    with begin_write() as now:
         asked = actions.raise_finding(
             drawn.as_("affairs"), drawn.cycle.subject, "question", "预算依据是什么？", now
         )
@@ -107,8 +107,8 @@ def test_affairs_ask_and_auditors_find_about_anything_in_their_places(drawn: Wat
 def test_nobody_answers_their_own_finding(drawn: Watched) -> None:
     first = drawn.seated()[0]
     finding = drawn.found()
-    with act() as now:
-        people_actions.hold(
+    with begin_write() as now:
+        people_actions.add_role_holding(
             drawn.as_("admin"),
             drawn.founded.community,
             drawn.person(first),
@@ -118,7 +118,7 @@ def test_nobody_answers_their_own_finding(drawn: Watched) -> None:
             now,
         )
     assert refusal(actions.answer, drawn.as_(first), finding, "没问题") == "own_finding"
-    with pytest.raises(Exception, match="finding_answer_other refused"), act():
+    with pytest.raises(Exception, match="finding_answer_other refused"), begin_write():
         db.session.execute(
             db.text(
                 "INSERT INTO finding_answer (finding_id, number, by_id, at, text) "
@@ -212,7 +212,7 @@ def test_a_hold_needs_an_open_finding_about_the_project_and_once(drawn: Watched)
     drawn.answered(other)
     done(actions.close, first, other, "")
     assert refusal(actions.hold_payments, first, other) == "no_finding"
-    with act() as now:
+    with begin_write() as now:
         about_cycle = actions.raise_finding(drawn.as_("auditor"), drawn.cycle.subject, "note", "x", now)
     assert refusal(actions.hold_payments, first, about_cycle) == "not_on_project"
     assert refusal(actions.hold_payments, drawn.as_("auditor"), finding) == "not_allowed"
@@ -244,7 +244,7 @@ def test_one_person_cannot_stop_payments_for_ever(drawn: Watched) -> None:
     for finding in found[: rules.HOLDS_EACH]:
         done(actions.hold_payments, first, finding)
     assert refusal(actions.hold_payments, first, found[-1]) == "held_twice"
-    with pytest.raises(Exception, match="payment_hold_enough refused"), act():
+    with pytest.raises(Exception, match="payment_hold_enough refused"), begin_write():
         db.session.execute(
             db.text(
                 "INSERT INTO payment_hold (finding_id, project_id, by_id, at) "
@@ -318,7 +318,7 @@ def test_the_database_keeps_findings(drawn: Watched, statement: str) -> None:
     drawn.answered(closed)
     done(actions.close, first, closed, "")
     done(actions.hold_payments, first, held)
-    with pytest.raises(Exception, match="refused"), act():
+    with pytest.raises(Exception, match="refused"), begin_write():
         db.session.execute(db.text(statement))
 
 

@@ -12,7 +12,7 @@ from micro_projects.execution.payments.actions import release_payment, return_pa
 from micro_projects.execution.project import queries
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
     from makers.oversight import Watched
@@ -26,7 +26,7 @@ def test_a_held_payment_has_no_limit_until_the_hold_ends(works: Watched, by_the_
     works.requested("advance", 4_000)
     checked(works)
     finding, first = works.found(), works.as_(works.seated()[0])
-    with act() as now:
+    with begin_write() as now:
         actions.hold_payments(first, finding, now)
     assert waited(works, "release_payment").due_at is None
     works.pass_days(40)
@@ -34,7 +34,7 @@ def test_a_held_payment_has_no_limit_until_the_hold_ends(works: Watched, by_the_
     if by_the_clock:
         works.pass_days(20)
     else:
-        with act() as now:
+        with begin_write() as now:
             actions.close(first, finding, "好了", now)
     wait = waited(works, "release_payment")
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
@@ -45,10 +45,10 @@ def test_the_clock_takes_away_a_limit_that_ran_on_under_a_hold(works: Watched) -
     works.requested("advance", 4_000)
     checked(works)
     due, finding = waited(works, "release_payment").due_at, works.found()
-    with act() as now:
+    with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
     wait = waited(works, "release_payment")
-    with act():
+    with begin_write():
         wait.due_at = due  # as an earlier release left it
     works.pass_days(40)
     wait = waited(works, "release_payment")
@@ -57,11 +57,11 @@ def test_the_clock_takes_away_a_limit_that_ran_on_under_a_hold(works: Watched) -
 
 def test_nobody_is_promised_a_second_hold_after_the_review(works: Watched) -> None:
     finding = works.drawn().found()
-    with act() as now:
+    with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
     works.answered(finding)
     works.pass_days(20)
-    with pytest.raises(Refused, match="already_held"), act() as now:
+    with pytest.raises(Refused, match="already_held"), begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[1]), finding, now)
 
 
@@ -77,13 +77,13 @@ def test_nobody_is_late_to_end_a_project_whose_payment_is_held(
     works.requested("advance", 4_000)
     checked(works)
     finding = works.found()
-    with act() as now:
+    with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
     if what != "settle":
         works.terminating()
     assert waited(works, what).due_at is None
     works.pass_days(60)
-    with act() as now:
+    with begin_write() as now:
         if sent_back:
             return_payment(
                 works.as_("finance"), works.project, queries.payment(works.project.id, 1), "先退回", now

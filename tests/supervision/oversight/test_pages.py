@@ -18,7 +18,7 @@ from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.visits import actions as visits
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.leafing import leafed
 
@@ -159,7 +159,7 @@ def test_a_visit_refused_keeps_what_was_typed_and_a_good_photo(
 
 def test_the_database_takes_visits_of_serving_supervisors_only(works: Watched) -> None:
     works.drawn()
-    with pytest.raises(Exception, match="inspection_by_supervisor refused"), act():
+    with pytest.raises(Exception, match="inspection_by_supervisor refused"), begin_write():
         db.session.execute(
             db.text(
                 "INSERT INTO inspection (code, project_id, number, by_id, at, visited_on, text) "
@@ -229,7 +229,7 @@ def test_public_pages_need_few_statements_however_much_there_is(works: Watched, 
         for n in range(6):
             works.found(text=f"第{n}处")
         works.answered(finding)
-        with act() as now:
+        with begin_write() as now:
             findings.send_back(works.as_(works.seated()[0]), finding, "还没好", now)
     assert max(counts[0]) <= 8
     assert counts[0] == counts[1]
@@ -238,7 +238,7 @@ def test_public_pages_need_few_statements_however_much_there_is(works: Watched, 
 def test_the_first_of_a_projects_many_visits_is_reached(works: Watched, client) -> None:
     works.drawn()
     by = works.as_(works.seated()[0])
-    with act() as now:
+    with begin_write() as now:
         made = [visits.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)]
     pages = leafed(client, f"/projects/{works.project.code}/oversight", r'href="[^"]*/([^"/]+-V\d+)"')
     assert [code for page in pages for code in page] == made[::-1]

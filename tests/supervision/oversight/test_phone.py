@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import PhoneEntry
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -112,7 +112,7 @@ def test_what_is_refused_says_why_and_leaves_nothing(watched: Watched, client, m
 
 
 def test_whose_term_ended_meanwhile_reads_so(watched: Watched, client) -> None:
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(watched.as_(watched.seated()[0]), watched.project, now)
     answer = send(client, f"/supervise/{watched.code}/visit", entry(watched))
     assert answer.status_code == 403
@@ -231,7 +231,7 @@ def test_scripts_are_asked_for_again_and_nothing_else_is_served(watched: Watched
 )
 def test_the_database_keeps_what_came_from_phones(watched: Watched, client, statement: str) -> None:
     assert send(client, f"/supervise/{watched.code}/visit", entry(watched)).status_code == 200
-    with pytest.raises(Exception, match=r"refused|(?i:unique)"), act():
+    with pytest.raises(Exception, match=r"refused|(?i:unique)"), begin_write():
         db.session.execute(db.text(statement))
 
 
@@ -265,7 +265,7 @@ def test_what_was_seen_of_one_firms_work_does_not_pass_the_next_firms(watched: W
     address, login = f"/supervise/{watched.code}/milestones/1", watched.seated()[0]
     shown = re.findall(r'name="page-shown" value="(\w+)"', text(signed_in(client, login).get(address)))[0]
     ProjectPages(watched.replaced()).next_firm("contractor2", 5_000)
-    with act() as now:
+    with begin_write() as now:
         theirs = projects.milestone(watched.project.id, 1)
         milestone_actions.deliver(watched.as_("contractor2"), watched.project, theirs, "已完成", now)
     late = send(signed_in(client, login), address, {**inspection(watched), "page-shown": shown})

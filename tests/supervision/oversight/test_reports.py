@@ -18,7 +18,7 @@ from micro_projects.server import scheduler
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits import report_actions, report_queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -77,7 +77,7 @@ def test_reading_is_confirmed_once_and_shown(works: Watched, client) -> None:
 def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(works: Watched, client) -> None:
     works.drawn()
     first, second = works.seated()
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
     before = letters.unread(works.person(first))
     works.pass_days(0.1)
@@ -90,7 +90,7 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
     assert "oversight.report" not in [job.name for job in scheduler.awake()]
     assert "没有写" in text(client.get(here))
     assert [one.name for one in report_queries.told(works.project.id)] == [name(works, first)]
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         report_actions.report(works.as_(second), works.project, "a", "b", "c", now)
     assert caught.value.refusal.code == "report_early"
 
@@ -104,7 +104,7 @@ def test_each_is_asked_and_reminded_at_the_first_tick_when_it_is_due(works: Watc
         return len(scheduler.done_work("oversight.report"))
 
     def leaves(login: str) -> None:
-        with act() as now:
+        with begin_write() as now:
             seat_actions.leave(works.as_(login), works.project, now)
 
     first, second = works.drawn().seated()
@@ -113,7 +113,7 @@ def test_each_is_asked_and_reminded_at_the_first_tick_when_it_is_due(works: Watc
     assert done_at(start) == 0
     leaves(first)
     assert done_at(start) == 1
-    with act() as now:
+    with begin_write() as now:
         report_actions.report(works.as_(first), works.project, "a", "b", "c", now)
     start += week
     assert done_at(start) == 1  # whoever wrote is not reminded, but keeps the clock looking
@@ -131,7 +131,7 @@ def name(works: Watched, login: str) -> str:
 
 def test_who_only_stood_by_is_not_said_to_have_served(works: Watched, client) -> None:
     served, stood_by = works.drawn().seated()[0], works.standing_by()[-1]
-    with act() as now:
+    with begin_write() as now:
         for seat in queries.seats(works.project.id):
             if seat.person_id in (works.person(served), works.person(stood_by)):
                 seat_actions.discharge(CLOCK_ACTOR, seat, now)
@@ -144,7 +144,7 @@ def test_who_only_stood_by_is_not_said_to_have_served(works: Watched, client) ->
 def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Watched, client) -> None:
     works.drawn()
     first = works.seated()[0]
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
     signed_in(client, first)
     here = f"/projects/{works.code}/supervise/report"
@@ -178,9 +178,9 @@ def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Wa
 def test_the_database_keeps_reports(works: Watched, statement: str) -> None:
     works.drawn()
     first = works.seated()[0]
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
-    with act() as now:
+    with begin_write() as now:
         report_actions.report(works.as_(first), works.project, *WORDS.values(), now)
-    with pytest.raises(Exception, match="refused"), act():
+    with pytest.raises(Exception, match="refused"), begin_write():
         db.session.execute(db.text(statement))

@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.models import Supervision
 from micro_projects.supervision.oversight.supervisors import seat_queries, supervision_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 
@@ -34,13 +34,13 @@ def serve_elsewhere(works: Watched, login: str, projects: int) -> None:
 
 def test_who_supervises_as_many_as_one_may_is_refused(works: Watched) -> None:
     works.born()
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
     serve_elsewhere(works, "resident11", 1)
     works.born()
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
-    with pytest.raises(Refused) as caught, act() as now:
+    with pytest.raises(Refused) as caught, begin_write() as now:
         supervision_actions.consent(works.as_("resident11"), works.project, now)
     assert caught.value.refusal.code == "enough_projects"
     assert seat_queries.full([works.person("resident11"), works.person("resident12")], 1) == {
@@ -55,13 +55,13 @@ def test_who_became_full_after_the_lot_is_passed_over_and_seated_by_no_one(works
     mine = works.code
     serve_elsewhere(works, "resident11", 1)
     works.code = mine
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
     works.numbered(lot)
     assert "resident11" not in works.seated()
     assert "resident11" in works.standing_by()
     seat = next(s for s in queries.seats(works.project.id) if s.person_id == works.person("resident11"))
-    with pytest.raises(Exception, match="supervisor_load refused"), act():
+    with pytest.raises(Exception, match="supervisor_load refused"), begin_write():
         db.session.execute(db.text("UPDATE supervisor SET state = 'serving' WHERE id = :i"), {"i": seat.id})
     told = facts(works, "supervision.seats")
     known = seat_queries.drawn(works.project.id)
@@ -82,7 +82,7 @@ def test_the_call_keeps_the_packs_number(works: Watched) -> None:
 def test_somebody_of_the_projects_grid_is_seated_and_not_one_household_alone(works: Watched) -> None:
     works.called()
     grid = places.code_of(people.entry_of(works.person(VOLUNTEERS[-1])).grid_id)
-    with act() as now:
+    with begin_write() as now:
         set_point(works.as_("resident01"), proposals.by_id(works.project.proposal_id), Where(grid=grid), now)
     works.numbered(works.prepared())
     known = seat_queries.drawn(works.project.id)

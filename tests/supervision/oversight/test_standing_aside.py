@@ -17,7 +17,7 @@ from micro_projects.supervision.oversight import desk, queries
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -40,9 +40,9 @@ def test_who_is_tied_to_the_firm_is_offered_only_to_resign(works: Watched) -> No
     finding, at = f"/findings/{works.found().code}", f"/projects/{works.code}"
     visits, (first, second) = Visits(works.app, works.clock), works.seated()
     tied(works, first)
-    with act() as now:  # of another project
+    with begin_write() as now:  # of another project
         seat = (works.person("resident20"), "supervisor", works.today(), None)
-        people_actions.hold(works.as_("admin"), works.founded.community, *seat, now)
+        people_actions.add_role_holding(works.as_("admin"), works.founded.community, *seat, now)
     offers = (
         (finding, "/hold"),
         (f"{at}/payments/1", "/findings/new"),
@@ -62,7 +62,7 @@ def test_who_supervises_as_many_as_one_may_is_not_called(works: Watched) -> None
     first = works.drawn().seated()[0]
     works.born()
     assert called(works, first) == (True, True)
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
     assert (called(works, first), called(works, "resident21")) == ((False, False), (True, True))
 
@@ -70,7 +70,7 @@ def test_who_supervises_as_many_as_one_may_is_not_called(works: Watched) -> None
 @pytest.mark.each_database
 def test_nobody_of_the_authors_household_is_called(works: Watched) -> None:
     works.born()
-    with pytest.raises(Refused, match="interested"), act() as now:
+    with pytest.raises(Refused, match="interested"), begin_write() as now:
         supervision_actions.consent(works.as_("resident02"), works.project, now)
     assert (called(works, "resident02"), called(works, "resident03")) == ((False, False), (True, True))
 
@@ -87,7 +87,7 @@ def test_who_serves_and_came_to_live_with_the_author_raises_nothing(works: Watch
         db.session.query(RollEntry).filter_by(person_id=works.person(login)).one()
         for login in ("resident01", first)
     )
-    with act():
+    with begin_write():
         serving.household = author.household
     with pytest.raises(Refused, match="interested"):
         works.found()
@@ -122,7 +122,7 @@ def holding(works: Watched) -> Finding:
     """The first supervisor holds the payments of a project whose work has begun."""
     works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
     finding = works.found()
-    with act() as now:
+    with begin_write() as now:
         finding_actions.hold_payments(works.as_(works.seated()[0]), finding, now)
     return finding
 
@@ -134,7 +134,7 @@ def test_who_is_tied_to_the_firm_lifts_no_hold_and_gives_way_to_who_looks_at_the
     at, (first, second) = f"/findings/{finding.code}", works.seated()
     tied(works, first)
     assert "/drop" not in visits.opens(first, at).html
-    with pytest.raises(Refused, match="interested"), act() as now:
+    with pytest.raises(Refused, match="interested"), begin_write() as now:
         finding_actions.drop(works.as_(first), finding, "看错了", now)
     visits.presses("worker1", at, "/answer", text="已经拧紧")
     assert (first in works.seated(), len(parties.holds(works.project))) == (False, 1)
@@ -146,17 +146,17 @@ def test_who_came_to_be_tied_after_the_answer_does_not_close_it_nor_keep_it_open
     finding = works.answered(holding(works))
     first, second = works.seated()
     tied(works, first)
-    with pytest.raises(Refused, match="interested"), act() as now:
+    with pytest.raises(Refused, match="interested"), begin_write() as now:
         finding_actions.close(works.as_(first), finding, "好了", now)
     works.pass_days(20)
-    with act() as now:
+    with begin_write() as now:
         finding_actions.close(works.as_(second), finding, "好了", now)
 
 
 def test_who_is_tied_to_the_firm_is_not_seated_after_the_award(works: Watched) -> None:
     (first, second), (tied_one, next_one, *_) = works.drawn().seated(), works.standing_by()
     owns(works.registered(), tied_one).procuring().quoted().awarded()
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
     assert tied_one not in works.seated() + works.standing_by()
     assert set(works.seated()) == {second, next_one}

@@ -22,7 +22,7 @@ from micro_projects.supervision.oversight.findings import actions
 from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 from support.terms import leaves, takes_office
 
@@ -31,21 +31,21 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 
 def leaves_office(works: Watched, role: str) -> None:
     """Whoever holds it, from today."""
-    with act() as now:
+    with begin_write() as now:
         for term in db.session.scalars(db.select(RoleHolding).filter_by(role=role)).all():
             people_actions.end_role(works.as_("admin"), places.by_id(term.place_id), term, works.today(), now)
 
 
 def raised_by(works: Watched, login: str) -> str:
     """The code of a finding of somebody in office."""
-    with act() as now:
+    with begin_write() as now:
         return actions.raise_finding(works.as_(login), works.project.subject, "defect", "单据不全", now).code
 
 
 def test_the_others_in_the_seat_are_told_and_not_who_left(works: Watched) -> None:
     code, visits = works.drawn().found().code, Visits(works.app, works.clock)
     raiser, at = works.seated()[0], f"/findings/{code}"
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(raiser), works.project, now)
     other = works.seated()[0]
     assert "提错了，撤回" not in visits.sees(other, at)
@@ -103,10 +103,10 @@ def test_an_office_that_nobody_holds_any_more_leaves_it_to_the_other(
 def test_a_successor_in_the_office_reviews_but_never_their_own_answer(works: Watched) -> None:
     code, visits = raised_by(works.drawn(), "affairs"), Visits(works.app, works.clock)
     leaves_office(works, "affairs")
-    with act() as now:
+    with begin_write() as now:
         for login in ("worker1", "resident30"):
             person = works.person(login)
-            people_actions.hold(
+            people_actions.add_role_holding(
                 works.as_("admin"), works.founded.community, person, "affairs", works.today(), None, now
             )
     at = f"/findings/{code}"
@@ -148,7 +148,7 @@ def test_nor_because_they_supervise_another_project_there(works: Watched) -> Non
     first = works.drawn(both).code
     works.drawn(both)
     who = works.seated()[0]
-    with act() as now:
+    with begin_write() as now:
         term = db.session.get_one(
             RoleHolding, queries.seat_of(works.project.id, works.person(who)).holding_id
         )
@@ -175,13 +175,13 @@ def held_and_answered(works: Watched) -> Finding:
     """The first supervisor holds the payments of a project whose work has begun, and has an answer."""
     works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
     finding = works.found()
-    with act() as now:
+    with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
     return works.answered(finding)
 
 
 def resigns(works: Watched) -> None:
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
 
 

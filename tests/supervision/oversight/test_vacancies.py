@@ -21,7 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support import examined
 from support.desks import desk_lines
 
@@ -34,26 +34,26 @@ def lot_is_due(works: Watched) -> bool:
 
 
 def resigns(works: Watched, login: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         seat_actions.leave(works.as_(login), works.project, now)
 
 
 def becomes_worker(works: Watched, *logins: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         for person in map(works.person, logins):
             since, place = works.today(), works.founded.community
-            people_actions.hold(works.as_("admin"), place, person, "worker", since, None, now)
+            people_actions.add_role_holding(works.as_("admin"), place, person, "worker", since, None, now)
 
 
 def leaves_roll(works: Watched, reason: str, *logins: str) -> None:
-    with act() as now:
+    with begin_write() as now:
         for entry in [people.entry_of(works.person(login)) for login in logins]:
             roll_actions.remove_from_roll(works.as_("worker1"), works.founded.place(), entry, reason, now)
 
 
 def terminated(works: Watched) -> None:
     works.terminating()
-    with act() as now:
+    with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
 
 
@@ -83,7 +83,7 @@ def test_who_stands_by_and_is_free_again_blocks_no_lot(works: Watched) -> None:
     works.drawn(FOUR)
     first, waiting = works.code, works.standing_by()
     works.drawn(tuple(waiting))
-    with act():
+    with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
     second, works.code = works.code, first
     for login in works.seated():
@@ -97,7 +97,7 @@ def test_who_stands_by_and_is_free_again_blocks_no_lot(works: Watched) -> None:
 
 def test_nobody_is_blamed_for_a_lot_in_which_nobody_can_stand(works: Watched) -> None:
     works.called(())
-    with act():
+    with begin_write():
         db.session.execute(
             db.text("UPDATE role_holding SET until_on = from_on WHERE role = 'council_member'")
         )
@@ -137,7 +137,7 @@ def test_who_died_while_standing_by_is_not_seated(works: Watched) -> None:
 def test_who_stands_by_for_the_council_is_not_seated_after_their_term(works: Watched) -> None:
     works.drawn(("resident11",))
     *former, member = [login for login in works.standing_by() if login.startswith("council")]
-    with act() as now:
+    with begin_write() as now:
         for login in former:
             member_actions.resign(works.as_(login), works.founded.place(), works.today(), now)
     resigns(works, "resident11")
@@ -148,7 +148,7 @@ def test_who_stands_by_for_the_council_is_not_seated_after_their_term(works: Wat
 def test_an_import_elsewhere_that_never_came_in_force_moves_nobody_away(works: Watched) -> None:
     following = works.drawn(FOUR).standing_by()[0]
     works.pass_days(1)
-    with act() as now:
+    with begin_write() as now:
         line = RollLine(2, "杨军", "", "", "7-707", None)
         ahead = [Newcomer(line, "written-ahead", works.person(following))]
         renewal_actions.put_on(works.as_("admin"), places.place("FT-XM").id, ahead, now, chain.LEFT)

@@ -24,8 +24,8 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.tree import Tree
 from micro_projects.verification.verifying.command import run as verify
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 from support.statements import counted
 
 pytestmark = pytest.mark.integration
@@ -108,10 +108,10 @@ def _same_in_another_process(made: bytes, environment: dict[str, str], folder: P
 def _same_after_more_was_disclosed(made: bytes, founded) -> None:
     size = queries.heads(queries.scope(YEAR))[-1].checkpoint.size
     place = founded.place()
-    with act() as now:
+    with begin_write() as now:
         disclosing.disclose(
             "deliberation.agenda_opinion",
-            say("又一条"),
+            build_message("又一条"),
             place_id=place.id,
             path=place.path,
             at=now,
@@ -150,9 +150,9 @@ def _a_redaction_changes_it(founded, folder: Path, capsys) -> None:
     index, part = _a_comment(before)
     words = json.loads(before.read(f"logs/QH/disclosures/{index}.json"))["parts"][part]["text"]
     entry, log = redaction_queries.entry("QH", index)
-    with act() as now:
+    with begin_write() as now:
         asked = redactions.request(founded.actor("officer", now), entry, log, [part], "personal", LAW, now)
-    with act() as now:
+    with begin_write() as now:
         row = redaction_queries.case(asked.code).redaction
         redactions.confirm(founded.actor("district", now), row, log, now)
     _sign()

@@ -38,7 +38,7 @@ from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence.commands import evidence
 from micro_projects.verification.evidence.refusals import NO_SIZE, NO_SUCH
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -67,9 +67,9 @@ def verify(inside, tmp_path: Path) -> Verify:
 
 def withhold(works: Works, entry: LogEntry, names: list[str]) -> None:
     entry, of_log = redaction_queries.entry("QH", entry.index)
-    with act() as now:
+    with begin_write() as now:
         row = redactions.request(works.as_("officer"), entry, of_log, names, "personal", "第四十七条", now)
-    with act() as now:
+    with begin_write() as now:
         redactions.confirm(works.as_("district"), row, of_log, now)
 
 
@@ -116,7 +116,7 @@ def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
 def test_a_year_that_is_only_planned_has_no_bundle_and_no_broken_one(
     works: Works, verify: Verify, client
 ) -> None:
-    with act() as at:
+    with begin_write() as at:
         phases = dates(at + timedelta(days=365))
         cycle_actions.plan(works.as_("moderator"), works.founded.place(), 2027, Pack(), phases, at)
     assert verify(YEAR)["findings"] == []
@@ -299,11 +299,13 @@ def test_what_was_disclosed_between_two_seconds_verifies_also_as_it_was_dated_ea
 def test_a_community_whose_code_reads_like_a_notices_has_bundles_that_verify(
     works: Works, verify: Verify
 ) -> None:
-    with act() as now:
+    with begin_write() as now:
         admin = works.as_("admin")
         place = place_actions.add_place(admin, places.place("FT"), "community", "FT-C12", "景田社区", "", now)
-        people_actions.hold(admin, place.id, works.as_("worker2").id, "moderator", works.today(), None, now)
-    with act() as now:
+        people_actions.add_role_holding(
+            admin, place.id, works.as_("worker2").id, "moderator", works.today(), None, now
+        )
+    with begin_write() as now:
         cycle = cycle_actions.plan(works.as_("worker2"), place, 2026, Pack(), dates(now), now)
         cycle_actions.decided(cycle.id, True, works.as_("worker2"), now)
         cycle_actions.open_cycle(works.as_("officer"), cycle, now)

@@ -106,7 +106,7 @@ def test_every_sentence_is_there_in_both_languages_and_used() -> None:
         for path in SOURCES.rglob("*.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call)
-        and getattr(node.func, "id", "") in ("fault", "cannot", "Unreadable", "Broken", "Fault")
+        and getattr(node.func, "id", "") in ("fault", "report_unchecked", "Unreadable", "Broken", "Fault")
         for argument in node.args[1:2]
         if isinstance(argument, ast.Constant)
     }

@@ -27,7 +27,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.witnessing.answering import answer
 from micro_projects.verification.witnessing.memory import Memory
 from micro_projects.verification.witnessing.watching import look
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HEAD, KEY, HANDOVERS = "/log/QH/checkpoint", "/log/QH/key", "/log/QH/handovers"
@@ -35,7 +35,7 @@ HEAD, KEY, HANDOVERS = "/log/QH/checkpoint", "/log/QH/key", "/log/QH/handovers"
 
 def begin_rotation(app: Flask) -> None:
     folder, log = app.extensions["settings"].keys, queries.signed("QH").log
-    with act() as now:
+    with begin_write() as now:
         actions.add_key(
             CLOCK_ACTOR, log, lambda n: log_keys.make(folder, "QH", n, log.origin).verifier.public, now
         )
@@ -43,7 +43,7 @@ def begin_rotation(app: Flask) -> None:
 
 
 def finish_rotation(app: Flask) -> None:
-    with act() as now:
+    with begin_write() as now:
         actions.end_key(CLOCK_ACTOR, queries.signed("QH").log, now)
     disclose(app)
 
@@ -189,7 +189,7 @@ def test_a_rotation_begun_before_the_end_of_the_last_is_signed_is_followed(
     disclose(inside)
     looked(inside, memory)
     begin_rotation(inside)
-    with act() as now:
+    with begin_write() as now:
         actions.end_key(CLOCK_ACTOR, queries.signed("QH").log, now)
     rotate(inside)
     assert looked(inside, memory).size == queries.signed("QH").size

@@ -21,8 +21,8 @@ from micro_projects.verification.witnessing.accepting import NotSigned
 from micro_projects.verification.witnessing.answering import answer
 from micro_projects.verification.witnessing.memory import Memory
 from micro_projects.verification.witnessing.watching import Seen, leave, look
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.transactions import act
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
 BASE = "http://127.0.0.1"
@@ -31,8 +31,10 @@ BASE = "http://127.0.0.1"
 def disclose(app: Flask) -> None:
     place = places.place("QH")
     for n in range(3):
-        with act() as now:
-            disclosing.disclose("cycle.ended", say(f"第{n}条"), place_id=place.id, path=place.path, at=now)
+        with begin_write() as now:
+            disclosing.disclose(
+                "cycle.ended", build_message(f"第{n}条"), place_id=place.id, path=place.path, at=now
+            )
     sign_due(app)
 
 
@@ -50,7 +52,7 @@ class Line(httpx.BaseTransport):
 
 
 def looked(app: Flask, memory: Memory, address: str = BASE, changes: dict[str, bytes] | None = None) -> Seen:
-    with act() as now:
+    with begin_write() as now:
         at = int(now.timestamp())
     with httpx.Client(transport=Line(app, changes)) as client:
         return look(memory, address, lambda: at, client=client)
@@ -69,7 +71,7 @@ def test_a_log_that_drips_is_given_up(inside: Flask, memory: Memory, monkeypatch
 
 
 def named(memory: Memory) -> None:
-    with act() as now:
+    with begin_write() as now:
         log_actions.name_witness(CLOCK_ACTOR, memory.line, "南山区档案馆", now)
 
 
@@ -115,7 +117,7 @@ def test_the_log_asks_a_witness_that_waits(inside: Flask, memory: Memory) -> Non
     code = looked(inside, memory).log  # it knows the log, at an earlier size than the log thinks
     named(memory)
     disclose(inside)
-    with act() as now:
+    with begin_write() as now:
         at = int(now.timestamp())
 
     def witness(request: httpx.Request) -> httpx.Response:

@@ -21,7 +21,7 @@ from micro_projects.voting.counting import (
     distinct,
     explain,
 )
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from support.counted_again import Case, at_cost, one_by_one, plain, rounds
 
 pytestmark = pytest.mark.integration
@@ -42,7 +42,7 @@ def with_points(counted: Count, project: str, more: int) -> bool:
     """Count everything again with more points for one project, its ballots as they are."""
     old = counted.standing
     scores = {**old.scores, project: old.scores[project] + more}
-    standing = Standing(old.data, old.rule, old.ties, old.votes, scores, old.places)
+    standing = ScoredRound(old.data, old.rule, old.ties, old.votes, scores, old.places)
     return project in RULES[old.rule.name](standing).winners
 
 

@@ -18,7 +18,7 @@ from micro_projects.voting.counting.equal_shares.levels import raised
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.numpy import Shares
 from micro_projects.voting.counting.scores import scores, votes
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals_money import Supporters
 from micro_projects.voting.counting.why.levels import Levels, changed
@@ -30,7 +30,7 @@ pytestmark = pytest.mark.integration
 RAISED = ("mes_add1", "mes_add1+greedy")
 
 
-def same(levels: Levels, standing: Standing, project: Project, more: int) -> None:
+def same(levels: Levels, standing: ScoredRound, project: Project, more: int) -> None:
     """Both ways of counting this round."""
     method = Method(standing, shares_of(standing.data, standing.rule), rising=True, completed=False)
     every, quick = method.outcome(method.ranks()).found, levels.count(method, project, more)

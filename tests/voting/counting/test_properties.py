@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, RoundData, Rule, Ties, count, distinct, explain
-from micro_projects.voting.counting.purse import Purse, Terms, spend
+from micro_projects.voting.counting.purse import BudgetState, Terms, spend
 from support.counted_again import one_by_one, rounds
 
 pytestmark = pytest.mark.integration
@@ -121,7 +121,7 @@ def test_a_full_lot_leaves_nothing_open_and_no_lot_is_asked_for_in_vain(
         assert len(ends) == 1
 
 
-def funded(purse: Purse, terms: Terms, order: object) -> frozenset[str]:
+def funded(purse: BudgetState, terms: Terms, order: object) -> frozenset[str]:
     """Who is funded when these come in this order."""
     turns, _ = spend(purse, terms, order)  # type: ignore[arg-type]
     return frozenset(turn.project for turn in turns if turn.funded)

@@ -33,7 +33,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.voting import Story
 
@@ -49,14 +49,14 @@ def entry_of(story: Story, login: str) -> int:
 
 def open_booth(story: Story, venue: str = "南门岗亭旁") -> BoothShift:
     now = story.clock.now()
-    with act() as at:
+    with begin_write() as at:
         return booth_actions.open_shift(
             story.actor("worker1"), story.round, venue, now, min(now + HOURS, story.round.closes_at), at
         )
 
 
 def check_in(story: Story, shift: BoothShift, login: str = "resident01") -> CheckedIn:
-    with act() as now:
+    with begin_write() as now:
         return booth_actions.check_in(story.actor("worker1"), story.round, shift, entry_of(story, login), now)
 
 
@@ -147,7 +147,7 @@ def test_a_worker_checks_in_and_the_code_is_shown_once(
     assert code[1].replace("-", "") not in line.facts
     told = db.session.scalars(select(Letter.msgid).where(Letter.person_id == row.person_id)).all()
     assert code_letters.CHECKED_IN in told
-    with act() as now:
+    with begin_write() as now:
         casting.hand_in(voting.round, row.id, now)
     with pytest.raises(Refused) as caught:
         check_in(voting, shift)
@@ -259,7 +259,7 @@ def test_wrong_codes_at_a_tablet_are_limited_and_a_right_one_goes_through(
     client: Client, voting: Story, shift: BoothShift, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(code_rules, "BOOTH_TRIES", 3)
-    guesses = [typed(client, shift, base32.drawn(code_rules.BOOTH_LENGTH))[0] for _ in range(5)]
+    guesses = [typed(client, shift, base32.generate_code(code_rules.BOOTH_LENGTH))[0] for _ in range(5)]
     assert guesses == [422, 422, 422, 429, 429]
     assert typed(client, shift, "ABCD")[0] == 422
     assert typed(client, shift, check_in(voting, shift).code)[0] == 303
@@ -279,7 +279,7 @@ def test_no_form_of_another_site_casts(client: Client, voting: Story, shift: Boo
 
 def test_outside_its_hours_nobody_is_checked_in(client: Client, voting: Story, shift: BoothShift) -> None:
     tomorrow = voting.clock.now() + timedelta(days=1)
-    with act() as at:
+    with begin_write() as at:
         later = booth_actions.open_shift(
             voting.actor("worker1"), voting.round, "北门", tomorrow, tomorrow + HOURS, at
         )
@@ -313,7 +313,7 @@ def test_closing_early_is_public_and_ends_what_was_not_used(
 def test_a_voided_round_takes_no_code(client: Client, voting: Story, shift: BoothShift) -> None:
     moderator, code = voting.actor("moderator"), check_in(voting, shift).code
     typed(client, shift, code)
-    with act() as now:
+    with begin_write() as now:
         result_actions.ask_void(moderator, voting.round, "roll", "名册少了一栋楼。", now)
         hooks.void_decided(voting.round.id, "carry", moderator, now)
     assert cast(client, shift, voting.codes[0])[0] == 409
@@ -370,7 +370,7 @@ def test_check_ins_are_used_or_lapsed_and_marks_are_theirs(
 def test_the_database_itself_refuses(voting: Story, shift: BoothShift) -> None:
     check_in(voting, shift)
     checkin = db.session.scalars(select(BoothCheckin)).one()
-    with act(shared=True) as now:
+    with begin_write(shared=True) as now:
         code_actions.cast_by_code(
             code_actions.VISITOR,
             Proof("booth", checkin.id),
@@ -393,10 +393,10 @@ def test_the_database_itself_refuses(voting: Story, shift: BoothShift) -> None:
             f"UPDATE roll_mark SET channel = 'letter_code' WHERE round_id = {voting.round.id}",
         ),
     ):
-        with pytest.raises(DatabaseError, match=name), act():
+        with pytest.raises(DatabaseError, match=name), begin_write():
             db.session.execute(text(statement))
         db.session.rollback()
-    with pytest.raises(Refused) as caught, act(shared=True) as now:
+    with pytest.raises(Refused) as caught, begin_write(shared=True) as now:
         code_actions.cast_by_code(
             code_actions.VISITOR,
             Proof("booth", checkin.id),

@@ -13,14 +13,14 @@ from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds import queries
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.papers import entry_of
 from support.voting import Story
 
 
 def close(story: Story, shift: BoothShift) -> None:
-    with act() as now:
+    with begin_write() as now:
         booth_actions.close_shift(story.actor("worker1"), story.round, shift, now)
 
 
@@ -38,7 +38,7 @@ def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
     client: Client, voting: Story
 ) -> None:
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
-    with act() as now:
+    with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
     assert week.ANNOUNCE not in [item.what for item in week.desk(worker, now)]
     close(voting, shift)
@@ -49,7 +49,7 @@ def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
 
 def test_the_log_says_of_a_booth_taken_back_that_it_was_open_for_no_time(voting: Story) -> None:
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
-    with act() as now:
+    with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
     close(voting, shift)
     (entry,) = (one for one in log.entries_of(voting.round.ref) if one.kind == "round.booth_closed")
@@ -59,7 +59,7 @@ def test_the_log_says_of_a_booth_taken_back_that_it_was_open_for_no_time(voting:
 
 def test_a_booth_taken_back_does_not_close_before_it_opens(client: Client, voting: Story, sees) -> None:
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
-    with act() as now:
+    with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
     voting.clock.forward(timedelta(minutes=77))
     close(voting, shift)

@@ -31,7 +31,7 @@ from micro_projects.voting.codes.models import CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.voting import Story
 
@@ -106,7 +106,7 @@ def everything() -> Iterator[str]:
 def test_a_code_of_wide_letters_stays_on_one_line(inside: Flask, voting: Story) -> None:
     to = code_queries.to_print(voting.round.id, code_queries.areas(voting.round.id)[0].grid_id, 1)
     codes = {to[0].entry_id: "W" * 18}
-    with act() as now, inside.test_request_context():
+    with begin_write() as now, inside.test_request_context():
         pdf = code_printing.letters(voting.round, to, codes, now)
     assert "WWW-WWW-WWW-WWW-WWW-WWW" in pages_of(pdf)[0]
 
@@ -116,7 +116,7 @@ def test_a_letter_to_the_longest_door_is_one_page(inside: Flask, voting: Story, 
     """A second page would bear a square code and no name."""
     to = code_queries.to_print(voting.round.id, code_queries.areas(voting.round.id)[0].grid_id, 2)
     to[1] = to[1]._replace(grid=grid, household="莲花北村二期三栋二单" * 3)
-    with act() as now, inside.test_request_context():
+    with begin_write() as now, inside.test_request_context():
         pdf = code_printing.letters(voting.round, to, {one.entry_id: "W" * 18 for one in to}, now)
     assert len(pages_of(pdf)) == 2
     for page in pypdfium2.PdfDocument(pdf):
@@ -283,7 +283,7 @@ def test_account_and_letter_replace_each_other_and_paper_ends_both(
     cast(client, a)
     assert queries.turnout(voting.round.id) == {"letter_code": 1}
     typed(client, letter)
-    with act() as now:
+    with begin_write() as now:
         casting.hand_in(voting.round, entry_of(voting, "resident01"), now)
     status, page = cast(client, a)
     assert (status, "纸质选票已经交来" in page) == (403, True)
@@ -320,13 +320,13 @@ def test_mistyped_is_told_apart_from_unknown_and_not_counted(
         status, page = typed(client, wrong)
         assert (status, "这个码有一个字符不对" in page) == (422, True)
     assert not db.session.execute(text("SELECT count(*) FROM sign_in_attempt")).scalar()
-    status, page = typed(client, base32.drawn(code_rules.LETTER_LENGTH))
+    status, page = typed(client, base32.generate_code(code_rules.LETTER_LENGTH))
     assert (status, "没有这个码" in page) == (422, True)
 
 
 def test_wrong_codes_wait_but_lock_nobody_out(client: Client, letter: str) -> None:
     def guess(address: str) -> int:
-        return typed(client, base32.drawn(code_rules.LETTER_LENGTH), address)[0]
+        return typed(client, base32.generate_code(code_rules.LETTER_LENGTH), address)[0]
 
     assert [guess("10.0.0.1") for _ in range(12)] == [422] * 10 + [429] * 2
     rows = db.session.execute(text("SELECT count(*) FROM sign_in_attempt")).scalar()
@@ -339,7 +339,7 @@ def test_everybody_together_is_limited_too(
     client: Client, letter: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(code_rules, "ALL_TRIES", 3)
-    guesses = [typed(client, base32.drawn(18), f"10.0.1.{n}")[0] for n in range(5)]
+    guesses = [typed(client, base32.generate_code(18), f"10.0.1.{n}")[0] for n in range(5)]
     assert guesses == [422, 422, 422, 429, 429]
     assert typed(client, letter, "10.0.1.9")[0] == 303
 
@@ -359,7 +359,7 @@ def test_a_voided_round_takes_no_code(client: Client, voting: Story, letter: str
     """Neither one typed after, nor a ballot that somebody was choosing; and no letter is printed for it."""
     a, moderator = voting.codes[0], voting.actor("moderator")
     typed(client, letter)
-    with act() as now:
+    with begin_write() as now:
         result_actions.ask_void(moderator, voting.round, "roll", "名册少了一栋楼。", now)
         hooks.void_decided(voting.round.id, "carry", moderator, now)
     assert voting.round.state == "void"
@@ -415,9 +415,9 @@ def test_a_code_reissued_while_somebody_chooses(
 ) -> None:
     typed(client, letter)
     worker = voting.actor("worker1")
-    with act() as now:
+    with begin_write() as now:
         code_actions.issue(
-            worker, voting.round, {entry_of(voting, "resident01"): base32.drawn(18)}, now, again=True
+            worker, voting.round, {entry_of(voting, "resident01"): base32.generate_code(18)}, now, again=True
         )
     status, page = cast(client, voting.codes[0])
     assert (status, "这封投票信已经作废" in page) == (409, True)
@@ -426,7 +426,7 @@ def test_a_code_reissued_while_somebody_chooses(
 
 def test_a_code_serves_its_own_round_only(voting: Story, letter: str) -> None:
     row = db.session.scalars(select(VotingCode)).one()
-    with pytest.raises(Refused) as caught, act():
+    with pytest.raises(Refused) as caught, begin_write():
         code_actions._use_letter(voting.round.id + 1, row.id)
     assert caught.value.refusal is code_rules.CANCELLED
 
@@ -438,10 +438,10 @@ def test_a_code_serves_its_own_round_only(voting: Story, letter: str) -> None:
 def test_the_database_itself_refuses(voting: Story) -> None:
     one, two = entry_of(voting, "resident01"), entry_of(voting, "resident02")
     worker = voting.actor("worker1")
-    with act() as now:
-        code_actions.issue(worker, voting.round, {one: base32.drawn(18)}, now)
-    with act() as now:
-        code_actions.issue(worker, voting.round, {one: base32.drawn(18)}, now, again=True)
+    with begin_write() as now:
+        code_actions.issue(worker, voting.round, {one: base32.generate_code(18)}, now)
+    with begin_write() as now:
+        code_actions.issue(worker, voting.round, {one: base32.generate_code(18)}, now, again=True)
     round_id = voting.round.id
     for name, statement in {
         "uq_voting_code_in_force|voting_code.round_id": "INSERT INTO voting_code (round_id, entry_id, run_id, mac, used) "
@@ -457,7 +457,7 @@ def test_the_database_itself_refuses(voting: Story) -> None:
         "roll_mark_by_code_insert ": "INSERT INTO roll_mark (round_id, entry_id, channel, salt) "
         f"SELECT {round_id}, {one}, 'booth', frozen_hash FROM round WHERE id = {round_id}",
     }.items():
-        with pytest.raises(DatabaseError, match=name.strip()) as caught, act():
+        with pytest.raises(DatabaseError, match=name.strip()) as caught, begin_write():
             db.session.execute(text(statement))
         assert caught.value
         db.session.rollback()
@@ -467,7 +467,7 @@ def test_doctor_names_a_code_slipped_in_and_a_mark_without_one(voting: Story, le
     assert not [*code_checks.codes(), *code_checks.marks()]
     two = entry_of(voting, "resident02")
     row = db.session.scalars(select(VotingCode)).one()
-    with act():
+    with begin_write():
         db.session.add(
             VotingCode(
                 round_id=row.round_id,
@@ -479,7 +479,7 @@ def test_doctor_names_a_code_slipped_in_and_a_mark_without_one(voting: Story, le
             )
         )
     assert ["are not those printed" in found.what for found in code_checks.codes()] == [True]
-    with act():
+    with begin_write():
         db.session.execute(text("DROP TRIGGER roll_mark_by_code_insert"))
         db.session.execute(
             text(

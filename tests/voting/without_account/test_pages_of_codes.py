@@ -13,7 +13,7 @@ from micro_projects.kernel import base32
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import queries
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.statements import counted
 from support.voting import Story
@@ -25,12 +25,12 @@ def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Cal
     round_, worker = voting.round, voting.actor("worker1")
     entry = voting.actor("resident01").roll_entry(round_.place_id)
     assert entry is not None
-    code = base32.drawn(18)
-    with act() as now:
+    code = base32.generate_code(18)
+    with begin_write() as now:
         code_actions.issue(worker, round_, {entry: code}, now)
-    with act() as now:
+    with begin_write() as now:
         shift = booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)
-    with act() as now:
+    with begin_write() as now:
         given = booth_actions.check_in(worker, round_, shift, entry, now)
     tablet, address = f"/booth/{shift.token}", f"/rounds/{round_.code}"
 
@@ -59,12 +59,12 @@ def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Cal
 def test_what_one_voter_chose_is_not_cast_with_the_code_typed_since(voting: Story, at_booth: bool) -> None:
     round_, worker, visits = voting.round, voting.actor("worker1"), Visits(voting.app, voting.clock)
     entries = [voting.actor(login).roll_entry(round_.place_id) for login in ("resident01", "resident05")]
-    with act() as now:
+    with begin_write() as now:
         if at_booth:
             shift = booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)
             codes = [booth_actions.check_in(worker, round_, shift, entry, now).code for entry in entries]
         else:
-            codes = [base32.drawn(18), base32.drawn(18)]
+            codes = [base32.generate_code(18), base32.generate_code(18)]
             code_actions.issue(worker, round_, dict(zip(entries, codes, strict=True)), now)
         start = f"/booth/{shift.token}" if at_booth else "/vote"
 
@@ -84,8 +84,8 @@ def two_letters(voting: Story) -> list[str]:
     entries = [
         voting.actor(login).roll_entry(voting.round.place_id) for login in ("resident01", "resident05")
     ]
-    codes = [base32.drawn(18), base32.drawn(18)]
-    with act() as now:
+    codes = [base32.generate_code(18), base32.generate_code(18)]
+    with begin_write() as now:
         code_actions.issue(voting.actor("worker1"), voting.round, dict(zip(entries, codes, strict=True)), now)
     return codes
 
@@ -114,7 +114,7 @@ def test_a_letter_left_open_at_the_counter_goes_with_signing_out(client, voting,
 
 def test_going_back_to_one_voters_code_does_not_show_that_of_the_next(client, voting, sign_in) -> None:
     round_, worker = voting.round, voting.actor("worker1")
-    with act() as now:
+    with begin_write() as now:
         booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)
     sign_in("worker1")
     at = f"/rounds/{round_.code}/booths/1/check-in"

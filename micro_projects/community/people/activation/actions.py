@@ -24,14 +24,14 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 HOLDER = Actor(None, "持开通单的人")  # zh only
 
 
 def draw(person_ids: Collection[int]) -> dict[int, str]:
     """A fresh plain code for each person, to be printed; it serves once `issue` or `put_in_force` has taken it."""
-    return {person_id: base32.drawn(code_rules.LENGTH) for person_id in dict.fromkeys(person_ids)}
+    return {person_id: base32.generate_code(code_rules.LENGTH) for person_id in dict.fromkeys(person_ids)}
 
 
 def issue(by: Actor, place: Place, drawn: dict[int, str], now: datetime) -> None:
@@ -100,12 +100,16 @@ def activate(
         place = db.session.get_one(Place, slip.place_id)
         actions.set_anew(by, place, account, password_hash, now)
         if origin:
-            journal.write(by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin)
+            journal.write_audit_entry(
+                by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin
+            )
         url = url_for("people.account")
-        calls.emit("letter", "person", [slip.person_id], say(RENEWED), url, now, at_once=True)
+        calls.emit("letter", "person", [slip.person_id], build_message(RENEWED), url, now, at_once=True)
         return account
     facts = {"origin": origin} if origin else {}
-    journal.write(by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts)
+    journal.write_audit_entry(
+        by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts
+    )
     return choose(slip.person_id, login, password_hash, now)
 
 

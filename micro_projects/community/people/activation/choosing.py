@@ -13,7 +13,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in import two_step_views
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 
 
 def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
@@ -33,7 +33,7 @@ def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
             two_step_views.let_in(choose("" if known else form.login.data or "", new_hash))
             return redirect(url_for("people.activated"), 303)
         except Refused as refused:
-            extra, status = [] if form.errors else lines(refused), refused.refusal.status
+            extra, status = [] if form.errors else format_refusal_lines(refused), refused.refusal.status
     page = render_template(
         "community/people/activation/password.html",
         form=form,

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -44,7 +44,7 @@ class Activation(Base):
 
 
 never_deleted("activation")
-guard(
+add_check_trigger(
     "activation_fixed",
     "activation",
     when="UPDATE",

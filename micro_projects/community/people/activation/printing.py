@@ -16,11 +16,11 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import base32
 from micro_projects.kernel.hostnames import readable
-from micro_projects.web.concurrency_limit import seat
+from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.formatting import last_minute
-from micro_projects.web.i18n.locale import binding
+from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf import documents
-from micro_projects.web.pdf.render import drawn_code, typeset
+from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 ADDRESS = "/activate"
 """Short, because it is typed from paper."""
@@ -33,14 +33,14 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
     """
     names, logins = queries.secrets(list(drawn), "name"), codes.logins(list(drawn))
     found = codes.whereabouts(list(drawn), now)
-    with binding():
+    with force_chinese():
         data = {**documents.frame(_("开通账号"), place.name, ""), **_said(now)}
         data["slips"] = [
             _slip(names.get(person_id, ""), logins.get(person_id, ""), code)
             | {"to": _to(found.get(person_id))}
             for person_id, code in drawn.items()
         ]
-    with seat():
+    with acquire_slot():
         return typeset("activation_slips", data, dated=now)
 
 
@@ -55,7 +55,7 @@ def _slip(name: str, login: str, code: str) -> dict[str, Any]:
     grouped = base32.grouped(code, GROUP)
     lead = _("用这张纸给自己的账号设一个新密码。您的账号是 %(login)s。", login=login) if login else ""
     # after the # nothing is sent to a server or kept in its logs
-    square = drawn_code(f"{current_app.extensions['settings'].base_url}{ADDRESS}#{grouped}")
+    square = draw_qr_code(f"{current_app.extensions['settings'].base_url}{ADDRESS}#{grouped}")
     return {
         "name": name,
         "code": grouped.replace("-", " "),

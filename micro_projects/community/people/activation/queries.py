@@ -18,7 +18,7 @@ from micro_projects.community.people.models import Account, Person, PersonSecret
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.rules import Ties, may_help
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.formatting import ZONE
@@ -192,7 +192,7 @@ def _can_reach(now: datetime) -> ColumnElement[bool]:
 
 def _undelivered(now: datetime) -> ColumnElement[bool]:
     """A message with a code did not reach this person lately."""
-    other = another(Activation, "undelivered")
+    other = get_alias(Activation, "undelivered")
     query = select(other.id).where(other.person_id == Person.id, other.undelivered_at > now - LIFE)
     return query.exists()
 
@@ -232,7 +232,7 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
 
 def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
     """Whom of these people a worker or an administrator of the place of `path` may let into their account."""
-    if by.holds(frozenset({"admin"}), queries.above(path)[0]):
+    if by.holds(frozenset({"admin"}), queries.list_ancestor_paths(path)[0]):
         return set(person_ids)
     return {
         one

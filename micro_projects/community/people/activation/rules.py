@@ -108,8 +108,8 @@ class Code(Protocol):
 
 def require_typed(typed: str) -> str:
     """The plain code; refused when it was mistyped, without anything being looked up."""
-    code = base32.plain(typed)
-    require(base32.is_whole(code, LENGTH), MISTYPED)
+    code = base32.normalize_code(typed)
+    require(base32.is_valid_code(code, LENGTH), MISTYPED)
     return code
 
 

@@ -17,10 +17,10 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
-from micro_projects.web.transactions import act, pressed
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.transactions import begin_form_write, begin_write
 
 
 @bp.get("/people/<place>/slips")
@@ -38,12 +38,14 @@ def print_slips(place: str) -> Any:
     try:
         require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
-            waiting = [one for one in codes.own_officials(me(), where.path, now()) if not one.slip_until]
+            waiting = [
+                one for one in codes.own_officials(get_actor(), where.path, now()) if not one.slip_until
+            ]
         else:
             waiting = codes.residents(where.id, now(), code_rules.MOST)
         return printed(where, [one.person_id for one in waiting[: code_rules.MOST]])
     except Refused as refused:
-        return _page(where, lines(refused)), refused.refusal.status
+        return _page(where, format_refusal_lines(refused)), refused.refusal.status
 
 
 @bp.post("/people/<place>/slips/<token>")
@@ -62,16 +64,16 @@ def send_codes(place: str) -> Any:
     try:
         require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
-            for some in message_actions.officials_in_turns(me(), where, now()):
-                with act() as at:
-                    sent += message_actions.send_to_officials(me(), where, some, at)
+            for some in message_actions.officials_in_turns(get_actor(), where, now()):
+                with begin_write() as at:
+                    sent += message_actions.send_to_officials(get_actor(), where, some, at)
         else:
             for some in message_actions.in_turns(where, now()):
-                with act() as at:
-                    sent += message_actions.send_to_waiting(me(), where, some, at)
+                with begin_write() as at:
+                    sent += message_actions.send_to_waiting(get_actor(), where, some, at)
         require(sent, code_rules.NOT_REACHED)
     except Refused as refused:
-        return _page(where, lines(refused)), refused.refusal.status
+        return _page(where, format_refusal_lines(refused)), refused.refusal.status
     return redirect(url_for("people.slips", place=where.code, sent=sent), 303)
 
 
@@ -80,8 +82,8 @@ def send_codes(place: str) -> Any:
 def send_code(place: str, token: str) -> Any:
     """A code for somebody at the counter or on the telephone, at once; an earlier one ends."""
     where, person = _mine(place), queries.by_token(token)
-    with pressed() as at:
-        message_actions.send(me(), where, [person.id], at, waited_for=True)
+    with begin_form_write() as at:
+        message_actions.send(get_actor(), where, [person.id], at, waited_for=True)
     return redirect(url_for("people.sent_code", place=where.code, token=token), 303)
 
 
@@ -90,7 +92,7 @@ def send_code(place: str, token: str) -> Any:
 def sent_code(place: str, token: str) -> Any:
     """What became of the message; a slip when it does not arrive."""
     where, person = _mine(place), queries.by_token(token)
-    actions.require_help(me(), where, [person.id], now())
+    actions.require_help(get_actor(), where, [person.id], now())
     return render_template(
         "community/people/activation/sent.html",
         place=where,
@@ -104,10 +106,10 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
     """Draw codes, print them, put them in force, send the file. Typesetting is slow: it is done before the act."""
     require(person_ids, code_rules.NO_SLIPS)
     drawn = actions.draw(person_ids)
-    actions.require_help(me(), place, drawn, now())
+    actions.require_help(get_actor(), place, drawn, now())
     made = printing.slips(place, drawn, now())
-    with act() as at:
-        actions.issue(me(), place, drawn, at)
+    with begin_write() as at:
+        actions.issue(get_actor(), place, drawn, at)
     answer = Response(made, mimetype="application/pdf")
     save_as(answer, f"{place.code}-slips.pdf")
     answer.headers["Cache-Control"] = "no-store"
@@ -115,8 +117,8 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
 
 
 def _page(place: Place, extra: Sequence[str] = ()) -> str:
-    administers = may(me(), "people.give_role", place.id, place.path)
-    officials = codes.own_officials(me(), place.path, now()) if administers else []
+    administers = may(get_actor(), "people.give_role", place.id, place.path)
+    officials = codes.own_officials(get_actor(), place.path, now()) if administers else []
     waiting = [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
     return render_template(
         "community/people/activation/slips.html",
@@ -135,5 +137,5 @@ def _page(place: Place, extra: Sequence[str] = ()) -> str:
 
 def _mine(code: str) -> Place:
     place = places.place(code)
-    require(may(me(), "people.print_slips", place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), "people.print_slips", place.id, place.path), NOT_ALLOWED)
     return place

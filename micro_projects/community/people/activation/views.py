@@ -19,11 +19,11 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import line
-from micro_projects.web.transactions import act, counting
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal
+from micro_projects.web.transactions import begin_attempt, begin_write
 
 TICKET = "activating"
 """In the session: the slip whose code was typed, and when."""
@@ -41,7 +41,7 @@ def activate() -> Any:
             if isinstance(slip, PersonRequest):
                 return render_template("community/people/requests/followed.html", asked=slip)
         except Refused as refused:
-            form.code.errors, status = [line(refused)], refused.refusal.status
+            form.code.errors, status = [format_refusal(refused)], refused.refusal.status
         else:
             session.clear()
             session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]  # clocks of machines differ
@@ -67,12 +67,13 @@ def _wrong(address: str) -> Refused:
     keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
     at = now()
     minutes = max(
-        rules.wait(queries.attempts([key], at - rules.WINDOW), at, most) for key, most in keys.items()
+        rules.compute_wait_minutes(queries.attempts([key], at - rules.WINDOW), at, most)
+        for key, most in keys.items()
     )
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
-    with counting() as at:
-        actions.note_tries(keys, at)
+    with begin_attempt() as at:
+        actions.record_attempts(keys, at)
     return Refused(code_rules.UNKNOWN)
 
 
@@ -84,7 +85,7 @@ def choose_password() -> Any:
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
     def choose(login: str, password_hash: str) -> Account:
-        with act() as at:
+        with begin_write() as at:
             return activating.activate(activating.HOLDER, slip.id, login, password_hash, at, origin=origin)
 
     return choosing(slip.person_id, choose)
@@ -93,7 +94,7 @@ def choose_password() -> Any:
 def _ticket() -> Activation:
     """The slip whose code was typed in this browser just now."""
     slip_id, since = session.get(TICKET) or (0, "")
-    slip = found(db.session.get(Activation, slip_id), code_rules.TICKET_OVER)
+    slip = require_found(db.session.get(Activation, slip_id), code_rules.TICKET_OVER)
     typed = datetime.fromisoformat(since)  # a restored database gives the id again, to a later slip
     require(slip.issued_at <= typed and now() - typed <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER)
     code_rules.require_in_force(slip, now())
@@ -104,5 +105,5 @@ def _ticket() -> Activation:
 @allow("people.account")
 def activated() -> Any:
     """What the account is called, to be written down; then to what one came for."""
-    login = db.session.get_one(Account, me().id).login
+    login = db.session.get_one(Account, get_actor().id).login
     return render_template("community/people/activation/done.html", login=login)

@@ -29,7 +29,7 @@ def forget_contacts(by: Actor, now: datetime) -> None:
     require(not by.bound_by, rules.HOLDS_OFFICE)
     _forget(by.id, rules.CONTACTS)
     ending.end_sent([by.id], rules.CONTACTS, now)
-    journal.write(by, "people.forget_contacts", None, now)
+    journal.write_audit_entry(by, "people.forget_contacts", None, now)
 
 
 def close_account(by: Actor, now: datetime) -> None:
@@ -37,7 +37,7 @@ def close_account(by: Actor, now: datetime) -> None:
     permit(by, "people.close_account", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
     _close(by.id, now)
-    journal.write(by, "people.close_account", None, now)
+    journal.write_audit_entry(by, "people.close_account", None, now)
 
 
 def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
@@ -56,7 +56,9 @@ def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> 
 def let_go(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """What `close_account_for` does; taking the dead off the roll does it too."""
     _close(person_id, now)
-    journal.write(by, "people.close_account_for", None, now, on_behalf_of=person_id, place=place.id)
+    journal.write_audit_entry(
+        by, "people.close_account_for", None, now, on_behalf_of=person_id, place=place.id
+    )
 
 
 def _close(person_id: int, now: datetime) -> None:
@@ -79,7 +81,7 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
         entry.household, entry.age_band, entry.sex = "", None, None
     if (account := db.session.get(Account, person_id)) is not None:
         account.login, account.closed_at = secrets.token_hex(12), account.closed_at or now
-    journal.write(by, "people.forget_person", None, now, person=person_id)
+    journal.write_audit_entry(by, "people.forget_person", None, now, person=person_id)
 
 
 def _forget(person_id: int, kinds: tuple[str, ...]) -> None:

@@ -15,7 +15,7 @@ from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
-from micro_projects.community.people.identity import Newcomer, recognised
+from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules as request_rules
@@ -30,7 +30,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
@@ -69,7 +69,7 @@ def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datet
     if code and requests.by_mac(codes.mac(code)):
         return code
     require(requests.count(place.id) < request_rules.MOST_WAITING, request_rules.FULL)
-    code = "" if by.person_id else code or base32.drawn(code_rules.LENGTH)
+    code = "" if by.person_id else code or base32.generate_code(code_rules.LENGTH)
     wrapped = queries.vault().new_key()
     request = PersonRequest(
         token=secrets.token_urlsafe(9),
@@ -83,7 +83,9 @@ def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datet
     )
     db.session.add(request)
     db.session.flush()
-    journal.write(by, "people.ask_counter", None, now, kind=kind, place=place.id, request=request.id)
+    journal.write_audit_entry(
+        by, "people.ask_counter", None, now, kind=kind, place=place.id, request=request.id
+    )
     return code
 
 
@@ -97,7 +99,7 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
         return
-    require(person_id or not recognised([said])[0], request_rules.BY_PHONE_ALONE)
+    require(person_id or not match_people([said])[0], request_rules.BY_PHONE_ALONE)
     if ties.roll != place.path:
         resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
         if person_id:
@@ -150,7 +152,9 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
     require(reason.strip(), request_rules.SAY_WHY)
     _decide(by, request, "refused", reason.strip(), now)
     if request.person_id:
-        said = say(REFUSED, what=say(request_rules.KINDS[request.kind]), reason=reason.strip())
+        said = build_message(
+            REFUSED, what=build_message(request_rules.KINDS[request.kind]), reason=reason.strip()
+        )
         calls.emit("letter", "person", [request.person_id], said, url_for("people.roll_check"), now)
 
 
@@ -160,7 +164,7 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     require(request.decided_at is None, request_rules.DECIDED)
     _decide(by, request, "lapsed", None, now)
     if request.person_id:
-        said = say(LAPSED, what=say(request_rules.KINDS[request.kind]))
+        said = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
         calls.emit("letter", "person", [request.person_id], said, "/roll", now)
 
 
@@ -168,7 +172,7 @@ def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None,
     request.decided_at, request.decided_by = now, by.person_id
     request.outcome, request.reason = outcome, reason
     request.wrapped = request.sealed = None
-    journal.write(
+    journal.write_audit_entry(
         by,
         f"people.{outcome}_request",
         None,
@@ -206,4 +210,4 @@ def take_phone(by: Actor, phone: str, now: datetime) -> None:
     """It is confirmed, and written."""
     permit(by, "people.change_phone", 0, "")
     resident_actions.write_phone(by.id, phone, now)
-    journal.write(by, "people.change_phone", None, now)
+    journal.write_audit_entry(by, "people.change_phone", None, now)

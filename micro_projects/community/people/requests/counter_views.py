@@ -18,8 +18,8 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -74,9 +74,9 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
 def _why_not(place: Place, asked: PersonRequest) -> list[str]:
     """Why the reader cannot confirm it; nothing when they can."""
     try:
-        asking.require_confirmable(me(), place, asked, now())
+        asking.require_confirmable(get_actor(), place, asked, now())
     except Refused as refused:
-        return lines(refused)
+        return format_refusal_lines(refused)
     return []
 
 
@@ -87,9 +87,12 @@ def confirm_request(place: str, token: str) -> Any:
     community = _mine(place)
     return handle_form(
         None,
-        lambda at: asking.confirm(me(), community, requests.request_(token, community.id), at),
+        lambda at: asking.confirm(get_actor(), community, requests.request_(token, community.id), at),
         lambda refused: _page(
-            community, requests.request_(token, community.id), RefuseRequest(None), lines(refused)
+            community,
+            requests.request_(token, community.id),
+            RefuseRequest(None),
+            format_refusal_lines(refused),
         ),
         url_for("people.person_requests", place=community.code),
     )
@@ -103,14 +106,16 @@ def refuse_request(place: str, token: str) -> Any:
     return handle_form(
         form,
         lambda at: asking.refuse(
-            me(), community, requests.request_(token, community.id), form.reason.data, at
+            get_actor(), community, requests.request_(token, community.id), form.reason.data, at
         ),
-        lambda refused: _page(community, requests.request_(token, community.id), form, lines(refused)),
+        lambda refused: _page(
+            community, requests.request_(token, community.id), form, format_refusal_lines(refused)
+        ),
         url_for("people.person_requests", place=community.code),
     )
 
 
 def _mine(code: str) -> Place:
     community = places.community(code)
-    require(may(me(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
     return community

@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import SelectField, StringField, SubmitField
 
 from micro_projects.tables import kinds
-from micro_projects.web.forms import Form, at_most, narrow, required
+from micro_projects.web.forms import Form, at_most, required, to_half_width
 from micro_projects.web.import_feedback import Reads
 
 _OFF = {"autocomplete": "off", "spellcheck": "false"}
@@ -54,7 +54,7 @@ class PhoneCode(Form):
     code = StringField(
         _l("短信里的 6 位数字"),
         [required(), at_most(20)],
-        filters=[narrow],
+        filters=[to_half_width],
         render_kw={"autocomplete": "one-time-code", "inputmode": "numeric"},
     )
     submit = SubmitField(_l("更改手机号"))

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.indexes import index_where
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -44,7 +44,7 @@ class PersonRequest(Base):
 
 
 never_deleted("person_request")
-guard(
+add_check_trigger(
     "person_request_fixed",
     "person_request",
     when="UPDATE",

@@ -15,18 +15,18 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import NewHousehold, NewName, NewPhone, PhoneCode
-from micro_projects.community.people.rules import NO_ENTRY, PHONE_WAIT, WINDOW, wait
+from micro_projects.community.people.rules import NO_ENTRY, PHONE_WAIT, WINDOW, compute_wait_minutes
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
 from micro_projects.web.idempotency import first_press
-from micro_projects.web.secret_flash import hand, handed, take_back
-from micro_projects.web.transactions import act, adding, counting
+from micro_projects.web.secret_flash import read_secret, store_secret, take_back
+from micro_projects.web.transactions import begin_attempt, begin_create, begin_write
 
 
 @bp.route("/account/phone", methods=["GET", "POST"])
@@ -38,21 +38,23 @@ def change_phone() -> Any:
     def change(at: datetime, _counted: None) -> str:
         number, phone = form.national_id.data, form.phone.data
         press, before = first_press(at)
-        asking.require_own_number(me(), number)  # which press it is, the browser says
+        asking.require_own_number(get_actor(), number)  # which press it is, the browser says
         if not by_code:
             if before is None:
-                asking.change_phone(me(), number, phone, at)
+                asking.change_phone(get_actor(), number, phone, at)
             return url_for("people.account", changed="phone")
         secret = queries.vault().index(
-            "phone-code", f"{me().id}|{phone}|{press}|{(before or at).timestamp():.0f}"
+            "phone-code", f"{get_actor().id}|{phone}|{press}|{(before or at).timestamp():.0f}"
         )
         code = f"{int.from_bytes(secret) % 1_000_000:06d}"
         if before is None:
-            asking.send_phone_code(me(), number, phone, at, code)
-        hand(url_for("people.confirm_phone"), [phone, code], before or at)
+            asking.send_phone_code(get_actor(), number, phone, at, code)
+        store_secret(url_for("people.confirm_phone"), [phone, code], before or at)
         return url_for("people.confirm_phone")
 
-    return handle_form(form, change, partial(_page, form), str, ahead=partial(_count, "phone"), within=act)
+    return handle_form(
+        form, change, partial(_page, form), str, ahead=partial(_count, "phone"), within=begin_write
+    )
 
 
 @bp.route("/account/phone/code", methods=["GET", "POST"])
@@ -60,27 +62,29 @@ def change_phone() -> Any:
 def confirm_phone() -> Any:
     """What the message said, typed where it was asked for."""
     here, form = url_for("people.confirm_phone"), PhoneCode()
-    sent = handed(here, now(), rules.PHONE_CODE_LIFE)
+    sent = read_secret(here, now(), rules.PHONE_CODE_LIFE)
     if sent is None:
         return redirect(url_for("people.change_phone"), 303)
 
     def take(at: datetime, _counted: None) -> str:
         typed = "".join(one for one in form.code.data or "" if one.isdecimal())
         require(compare_digest(typed.encode(), sent[1].encode()), rules.WRONG_PHONE_CODE)
-        asking.take_phone(me(), sent[0], at)
+        asking.take_phone(get_actor(), sent[0], at)
         take_back(here, at)
         return url_for("people.account", changed="phone")
 
-    return handle_form(form, take, partial(_page, form), str, ahead=partial(_count, "phone-code"), within=act)
+    return handle_form(
+        form, take, partial(_page, form), str, ahead=partial(_count, "phone-code"), within=begin_write
+    )
 
 
 def _count(what: str) -> None:
     """Every try counts, right or wrong."""
-    key = queries.vault().index("attempt", f"{what}|{me().id}")
-    with counting() as at:
-        minutes = wait(queries.attempts([key], at - WINDOW), at, rules.PER_NUMBER)
+    key = queries.vault().index("attempt", f"{what}|{get_actor().id}")
+    with begin_attempt() as at:
+        minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.PER_NUMBER)
         require(minutes == 0, PHONE_WAIT, minutes=minutes)
-        actions.note_tries([key], at)
+        actions.record_attempts([key], at)
 
 
 @bp.route("/account/name", methods=["GET", "POST"])
@@ -98,18 +102,20 @@ def correct_household() -> Any:
 
 
 def _asked(form: Form, kind: str) -> Any:
-    entry = found(queries.entry_of(me().id), NO_ENTRY)
+    entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
     def ask(at: datetime) -> None:
         said = form[kind].data
-        now_written = entry.household if kind == "household" else queries.secret(me().id, "name")
+        now_written = entry.household if kind == "household" else queries.secret(get_actor().id, "name")
         require(said != now_written, rules.SAME_AS_BEFORE)
-        asking.ask(me(), db.session.get_one(Place, entry.place_id), kind, {kind: said}, at)
+        asking.ask(get_actor(), db.session.get_one(Place, entry.place_id), kind, {kind: said}, at)
 
     return handle_form(
-        form, ask, partial(_page, form), url_for("people.account", changed="asked"), within=adding
+        form, ask, partial(_page, form), url_for("people.account", changed="asked"), within=begin_create
     )
 
 
 def _page(form: Form, refused: Refused | None) -> Any:
-    return render_template("community/people/requests/own.html", form=form, extra=lines(refused))
+    return render_template(
+        "community/people/requests/own.html", form=form, extra=format_refusal_lines(refused)
+    )

@@ -20,7 +20,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
@@ -96,7 +96,7 @@ def _counters(below: Sequence[str]) -> Select[str, str, int, datetime]:
 def request_(token: str, place_id: int) -> PersonRequest:
     """One request of a community; refused (404) when there is none."""
     query = select(PersonRequest).where(PersonRequest.token == token, PersonRequest.place_id == place_id)
-    return found(db.session.scalar(query), rules.NO_REQUEST)
+    return require_found(db.session.scalar(query), rules.NO_REQUEST)
 
 
 def typed(request: PersonRequest) -> dict[str, str]:

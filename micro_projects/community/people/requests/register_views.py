@@ -19,20 +19,20 @@ from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import WhereILive, WhoIAm
-from micro_projects.community.people.rules import WINDOW, wait
+from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import named
+from micro_projects.web.formatting import get_place_name
 from micro_projects.web.idempotency import SentBefore
-from micro_projects.web.secret_flash import hand, handed
-from micro_projects.web.transactions import counting, pressed
+from micro_projects.web.secret_flash import read_secret, store_secret
+from micro_projects.web.transactions import begin_attempt, begin_form_write
 
 SAID = "said_who"
 """In the session: the token of what was typed, which waits encrypted on the server."""
@@ -49,12 +49,12 @@ def register() -> Any:
         try:
             _count(said.national_id, request.remote_addr or "")
         except Refused as refused:
-            extra, status = lines(refused), refused.refusal.status
+            extra, status = format_refusal_lines(refused), refused.refusal.status
         else:
             session.clear()
             known = requests.confirmed_by_roll(said, now())
             if known is not None and codes.reached_by([known], ["sms"]):
-                with pressed() as at:
+                with begin_form_write() as at:
                     asking.send_code(asking.VISITOR, known, said, at)
                 return redirect(url_for("people.activate", sent=""), 303)
             session[SAID] = pending_files.keep(json.dumps(said), "register")
@@ -72,14 +72,16 @@ def _count(national_id: str, address: str) -> None:
         "register": rules.ALL_TRIES,
     }
     keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
-    with counting() as at:
-        minutes = max(wait(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items())
+    with begin_attempt() as at:
+        minutes = max(
+            compute_wait_minutes(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items()
+        )
         require(minutes == 0, rules.TOO_MANY, minutes=minutes)
-        actions.note_tries(keys, at)
+        actions.record_attempts(keys, at)
 
 
 def _said() -> Newcomer:
-    return Newcomer(*json.loads(pending_files.take(session.get(SAID, ""), "register")))
+    return Newcomer(*json.loads(pending_files.load_pending_file(session.get(SAID, ""), "register")))
 
 
 @bp.route("/register/password", methods=["GET", "POST"])
@@ -112,7 +114,7 @@ def _asking(said: Newcomer, code: str) -> Any:
     every = places.communities()
     form.place.choices = [
         *([SelectChoice("", _("请选择"))] if len(every) > 1 else []),
-        *(SelectChoice(code, name) for code, name in places.choices(every, named).items()),
+        *(SelectChoice(code, name) for code, name in places.choices(every, get_place_name).items()),
     ]
 
     def ask(at: datetime) -> str:
@@ -123,24 +125,27 @@ def _asking(said: Newcomer, code: str) -> Any:
     def page(refused: Refused | None) -> str:
         only = every[0] if len(every) == 1 else None
         return render_template(
-            "community/people/requests/address.html", form=form, only=only, extra=lines(refused)
+            "community/people/requests/address.html",
+            form=form,
+            only=only,
+            extra=format_refusal_lines(refused),
         )
 
     return handle_form(form, ask, page, _received)
 
 
 def _received(code: str) -> str:
-    asked = found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
+    asked = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
     pending_files.drop(session.pop(SAID))
     shown = [db.session.get_one(Place, asked.place_id).name, base32.grouped(code, GROUP).replace("-", " ")]
-    return hand(url_for("people.registered"), shown, asked.asked_at)
+    return store_secret(url_for("people.registered"), shown, asked.asked_at)
 
 
 @bp.get("/register/asked")
 @allow("people.register")
 def registered() -> Any:
     """The code by which somebody follows what they just asked, for a quarter of an hour."""
-    found = handed(url_for("people.registered"), now())
+    found = read_secret(url_for("people.registered"), now())
     if found is None:
         return redirect(url_for("people.register"), 303)
     page = render_template("community/people/requests/asked.html", place=found[0], code=found[1])

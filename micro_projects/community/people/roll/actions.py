@@ -57,7 +57,7 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
     ).first()
     require(changed, rules.REMOVED_ALREADY)
     clues.forget([entry.id])
-    journal.write(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
+    journal.write_audit_entry(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
     if DIED.fullmatch(reason) and is_gone(entry.person_id, now):
         let_go(by, place, entry.person_id, now)
 
@@ -74,7 +74,7 @@ def open_resident_account(
     account = Account(person_id=entry.person_id, login=rules.typed_login(login), password_hash=password_hash)
     db.session.add(account)
     ending.end_codes([entry.person_id], now)
-    journal.write(
+    journal.write_audit_entry(
         by,
         "people.open_resident_account",
         None,

@@ -77,7 +77,7 @@ def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
         return chain.end(ROLL_BROKEN_OFF.code)
     file, leave, shown, in_force = one.file, one.leave, one.shown, one.in_force
     try:
-        data = pending_files.take(file, purpose(place)).encode("latin-1")
+        data = pending_files.load_pending_file(file, purpose(place)).encode("latin-1")
         lines = roll_file.read(place, data, now(), json.loads(one.told)).lines
         if in_force is None:
             renewing.renew(

@@ -27,7 +27,7 @@ from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 AT_ONCE = 1000
 """So many changes are done in one act; more by a chain of acts."""
@@ -94,7 +94,7 @@ class Chain:
     @contextmanager
     def _act(self) -> Iterator[tuple[RollImport, datetime]]:
         """One short act; refused when another process carries the import on."""
-        with act() as now:
+        with begin_write() as now:
             if self.key is None:
                 self.key = begin(self.by, self.place, now, worker=self.worker).id
             one = db.session.get_one(RollImport, self.key)
@@ -104,7 +104,7 @@ class Chain:
 
     def take(self) -> bool:
         """Carry an import on; False when another process does."""
-        with act() as now:
+        with begin_write() as now:
             one = db.session.get_one(RollImport, self.key)
             free = one.ended_at is None and (not one.worker or one.seen_at < now - ALONE)
             if free:
@@ -133,7 +133,7 @@ class Chain:
             if done >= looked_at * 4:
                 bulk.grown(Person, PersonSecret, RollEntry)
                 looked_at = done
-        last = seen.last()
+        last = seen.get_last_audit_id()
         if seen.same(found.seen):  # the last act need not read the journal's row of each newcomer
             found = replace(found, seen=last)
         light = [sealing.Newcomer(one.line, "", one.person_id, one.leaves) for one in every]
@@ -160,7 +160,7 @@ class Chain:
         one = db.session.get_one(RollImport, self.key)
         require(one.worker == self.worker and one.ended_at is None, TAKEN_OVER)
         db.session.flush()
-        one.in_force = seen.last()
+        one.in_force = seen.get_last_audit_id()
 
     def follow(self, found: Renewal) -> None:
         """What changed of everybody else, but for what was mended by hand since; then the import is done."""
@@ -176,13 +176,13 @@ class Chain:
                 left = [one for one in mended if one.changed.was.entry_id not in by_hand]
                 renewal_actions.mend(self.by, found.place.id, left, now)
                 db.session.flush()
-                since = seen.last()
+                since = seen.get_last_audit_id()
         self.end()
 
     def end(self, why: str = "") -> None:
         """It is done, or ended with the code of a refusal; nothing of it is seen then."""
         if self.key is not None:
-            with act() as now:
+            with begin_write() as now:
                 one = db.session.get_one(RollImport, self.key)
                 if one.worker == self.worker and one.ended_at is None:
                     one.ended_at, one.why = now, why

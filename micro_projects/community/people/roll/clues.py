@@ -56,7 +56,7 @@ class Prepared(NamedTuple):
 
 def prepare(entries: Sequence[RollEntry]) -> Prepared:
     """As what is known of them stands now; two statements."""
-    since = seen.last()
+    since = seen.get_last_audit_id()
     secrets = opened([entry.person_id for entry in entries])
     rows = [
         (entry.place_id, one, entry.id)
@@ -69,7 +69,7 @@ def prepare(entries: Sequence[RollEntry]) -> Prepared:
 def put(ready: Prepared) -> None:
     """Write the clues of these entries anew."""
     forget(ready.ids)
-    bulk.put(RollClue, "place_id mark entry_id", ready.rows)
+    bulk.insert_rows(RollClue, "place_id mark entry_id", ready.rows)
     db.session.execute(update(RollEntry).where(RollEntry.id.in_(ready.ids)).values(has_clues=True))
 
 

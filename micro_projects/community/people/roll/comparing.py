@@ -108,7 +108,7 @@ class Renewal:
 
 def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
     """Compare a file that `by` brings with a roll; six statements, and a few for each 500 who are new or changed."""
-    since = seen.last()
+    since = seen.get_last_audit_id()
     vault, on_roll = queries.vault(), standing(place.id)
     if any(line.bare for line in lines):
         grids = {grid.id: grid.name for grid in places.grids(place.id)}

@@ -17,11 +17,11 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.naming import usual
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables.columns import plain
+from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.kinds import compact
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.import_feedback import FIRST, Shown, shown
+from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
 from micro_projects.web.import_feedback import fault as fault_said
 
 SAMPLE = ROLL.sample
@@ -38,7 +38,7 @@ class Checked:
     faults: list[Fault]
     children: list[int] = field(default_factory=list)
     """The rows of those under 18, who are left out."""
-    shown: Shown | None = None
+    shown: ImportPreview | None = None
     """The first rows by column, and what was not read."""
 
     def summary(self) -> dict[str, int]:
@@ -54,7 +54,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     grids = {usual("grid", key): grid_id for key, grid_id in exact.items()} | exact
     rows = [Row(row.line, {**row.cells, "grid": _grid(row.cells, grids)}) for row in table.rows]
     lines, faults = roll_rules.read(rows, grids, now.astimezone(ZONE).date())
-    if plain(table.written["household"]) in DOORS:
+    if normalize_heading(table.written["household"]) in DOORS:
         lines = list(household_rules.with_buildings(lines))
         first = zip(table.rows[:FIRST], lines, strict=False)
         table = replace(
@@ -68,7 +68,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
             key=lambda fault: fault.line,
         ),
         sorted(children),
-        shown(table, ROLL, told),
+        build_preview(table, ROLL, told),
     )
 
 

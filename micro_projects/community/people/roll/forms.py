@@ -12,7 +12,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people.roll.resident_actions import Details
 from micro_projects.community.people.roll.resident_rules import WHY_NUMBER
 from micro_projects.tables import kinds
-from micro_projects.web.formatting import named
+from micro_projects.web.formatting import get_place_name
 from micro_projects.web.forms import Form, at_most, required
 from micro_projects.web.import_feedback import Reads
 
@@ -24,7 +24,10 @@ class _Resident(Form):
 
     def choose(self, grids: Any, none: Any) -> None:
         """Offer the community's grids."""
-        self.grid.choices = [SelectChoice("", none), *(SelectChoice(str(g.id), named(g)) for g in grids)]
+        self.grid.choices = [
+            SelectChoice("", none),
+            *(SelectChoice(str(g.id), get_place_name(g)) for g in grids),
+        ]
 
     def details(self) -> Details:
         """What was typed."""

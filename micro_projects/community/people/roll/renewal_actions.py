@@ -27,7 +27,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 NOT_IN_FILE = N_("不在新导入的名册里")
 MOVED_AWAY = N_("迁到别的社区")
@@ -61,7 +61,7 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
         mend(by, place.id, ready.mended, now)
         put_on(by, place.id, ready.newcomers, now)
     counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(found.changed)}
-    journal.write(by, "people.import_roll", None, now, place=place.id, **counts)
+    journal.write_audit_entry(by, "people.import_roll", None, now, place=place.id, **counts)
     db.session.flush()
     if ready.newcomers or gone:
         calls.emit("roll_drawn_up", "place", place, len(ready.newcomers), now)
@@ -93,10 +93,10 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
     new = [one for one in newcomers if one.person_id is None]
     numbers = [secret.index for one in new for secret in one.secrets if secret.kind == "national_id"]
     require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
-    persons, at = _persons(by, new, now), bulk.stored(now)
+    persons, at = _persons(by, new, now), bulk.encode_instant(now)
     _tell(_reseal([(one.person_id, one) for one in newcomers if one.person_id is not None], now), now)
     not_yet = (at, waiting) if waiting else (None, None)
-    bulk.put(
+    bulk.insert_rows(
         RollEntry,
         "code place_id grid_id person_id household age_band sex added_at removed_at removed_reason",
         [
@@ -117,12 +117,12 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
 
 
 def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]:
-    ids, at = bulk.numbers(Person, len(new)), bulk.stored(now)
+    ids, at = bulk.reserve_ids(Person, len(new)), bulk.encode_instant(now)
     numbered = list(zip(ids, new, strict=True))
-    bulk.put(
+    bulk.insert_rows(
         Person, "id token public_name created_at", [(id_, one.token, one.shown, at) for id_, one in numbered]
     )
-    bulk.put(
+    bulk.insert_rows(
         PersonKey,
         "person_id master_version wrapped",
         [(id_, MASTER_VERSION, one.wrapped) for id_, one in numbered],
@@ -133,7 +133,7 @@ def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]
 
 
 def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
-    bulk.put(
+    bulk.insert_rows(
         PersonSecret,
         "person_id kind ciphertext blind_index",
         [(id_, s.kind, s.ciphertext, s.index) for id_, one in of for s in one.secrets],
@@ -155,7 +155,7 @@ def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[
 
 def _tell(person_ids: Sequence[int], now: datetime) -> None:
     if person_ids:
-        calls.emit("letter", "person", person_ids, say(CORRECTED), "/account/data", now)
+        calls.emit("letter", "person", person_ids, build_message(CORRECTED), "/account/data", now)
 
 
 def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> None:
@@ -186,9 +186,9 @@ def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
 
 def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime) -> None:
     """A row each, as `journal.write` would; `facts`: its place, and canonical JSON."""
-    at = bulk.stored(now)
+    at = bulk.encode_instant(now)
     rows = [(at, by.person_id, act, *one) for one in facts]
-    bulk.put(JournalEntry, "at person_id act place_id facts", rows)
+    bulk.insert_rows(JournalEntry, "at person_id act place_id facts", rows)
 
 
 def _update(statement: Any, rows: Sequence[dict[str, Any]]) -> None:

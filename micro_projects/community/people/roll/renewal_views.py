@@ -26,14 +26,19 @@ from micro_projects.community.people.roll.rules import (
 from micro_projects.community.people.roll.table import ROLL
 from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places.models import Place
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.kernel.text import public_name
 from micro_projects.tables.rows import Fault
 from micro_projects.web.access import NOT_ALLOWED, allow, permit
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
-from micro_projects.web.import_feedback import Asked, asked, note, told
-from micro_projects.web.transactions import act
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.import_feedback import (
+    ColumnQuestions,
+    build_column_questions,
+    note,
+    read_column_choices,
+)
+from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 200
 """How many bad lines a page shows; the file is refused whole either way."""
@@ -57,7 +62,7 @@ def _choosing(
     form: ImportRoll,
     status: int,
     faults: Sequence[Fault] = (),
-    asked: Asked | None = None,
+    asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> Any:
     page = render_template(
@@ -79,14 +84,16 @@ def import_roll_post(place: str) -> Any:
     community, form = kept_by_me(place), ImportRoll()
     if "token" not in request.form and not form.validate():
         return _choosing(community, form, 422)
-    data, token = pending_files.brought(form.file, purpose(community))
-    said = told(ROLL)
+    data, token = pending_files.read_upload(form.file, purpose(community))
+    said = read_column_choices(ROLL)
     try:
         checked = roll_file.read(community, data, now(), said)
     except Refused as refused:
-        form.file.errors = lines(refused)
-        return _choosing(community, form, refused.refusal.status, (), asked(ROLL, refused, said), token)
-    renewal = None if checked.faults else comparing.renewal(community, checked.lines, me())
+        form.file.errors = format_refusal_lines(refused)
+        return _choosing(
+            community, form, refused.refusal.status, (), build_column_questions(ROLL, refused, said), token
+        )
+    renewal = None if checked.faults else comparing.renewal(community, checked.lines, get_actor())
     faults = renewal.comparison.faults if renewal else checked.faults
     if faults or renewal is None:
         return _choosing(community, form, 422, faults, checked.shown.asked if checked.shown else None, token)
@@ -94,7 +101,7 @@ def import_roll_post(place: str) -> Any:
 
 
 def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
-    found, comes = renewal.comparison, may_bring(me(), renewal)
+    found, comes = renewal.comparison, may_bring(get_actor(), renewal)
     there = len(found.gone) + len(found.changed) + len(found.older) + found.same
     page = render_template(
         "community/people/roll/roll_confirm.html",
@@ -114,7 +121,7 @@ def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused
         shown=checked.shown,
         most=MOST_NAMED,
         masked=public_name,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
     return page, refused.refusal.status if refused else 200
 
@@ -128,36 +135,36 @@ def confirm_roll(place: str) -> Any:
     """
     community, form = kept_by_me(place), ConfirmRoll()
     token = form.token.data or ""
-    data = pending_files.take(token, purpose(community)).encode("latin-1")
+    data = pending_files.load_pending_file(token, purpose(community)).encode("latin-1")
     if len(data) > SMALL:
         return _left_to_the_clockwork(community, form, token)
-    checked = roll_file.read(community, data, now(), told(ROLL))
+    checked = roll_file.read(community, data, now(), read_column_choices(ROLL))
     try:
         ready = renewing.renew(
-            me(),
+            get_actor(),
             community,
             checked.lines,
             renewal_actions.renew_roll,
             leave=bool(form.leave.data),
-            arrivals=partial(may_bring, me()),
+            arrivals=partial(may_bring, get_actor()),
             shown=form.shown.data or "-",
         )
     except Refused as refused:
         if refused.refusal is not ROLL_MOVED:
             raise
-        return _confirming(checked, comparing.renewal(community, checked.lines, me()), token, refused)
+        return _confirming(checked, comparing.renewal(community, checked.lines, get_actor()), token, refused)
     pending_files.drop(token)
     return redirect(url_for("people.roll", place=community.code, imported=len(ready.newcomers)), 303)
 
 
 def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> Any:
-    said = json.dumps(told(ROLL), ensure_ascii=False)
+    said = json.dumps(read_column_choices(ROLL), ensure_ascii=False)
     leave, shown = bool(form.leave.data), form.shown.data or "-"
-    with act() as at:
-        permit(me(), "people.import_roll", community.id, community.path)
+    with begin_write() as at:
+        permit(get_actor(), "people.import_roll", community.id, community.path)
         one = chain.under_way(community.id)
         if one is None or one.file != token:  # pressed twice, it leads to the same page
-            one = chain.begin(me(), community, at, file=token, told=said, leave=leave, shown=shown)
+            one = chain.begin(get_actor(), community, at, file=token, told=said, leave=leave, shown=shown)
         code = one.code
     return redirect(url_for("people.roll_under_way", place=community.code, code=code), 303)
 
@@ -167,10 +174,10 @@ def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> A
 def roll_under_way(place: str, code: str) -> Any:
     """How far a large roll is; the page loads itself again until it is done."""
     community = kept_by_me(place)
-    one = found(chain.named(community.id, code), NO_IMPORT)
+    one = require_found(chain.named(community.id, code), NO_IMPORT)
     return render_template(
         "community/people/roll/roll_under_way.html",
         place=community,
         one=one,
-        why=lines(Refused(_WHY.get(one.why, ROLL_BROKEN_OFF))) if one.why else [],
+        why=format_refusal_lines(Refused(_WHY.get(one.why, ROLL_BROKEN_OFF))) if one.why else [],
     )

@@ -16,7 +16,7 @@ from micro_projects.community.people.roll.sealing import Ready
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 TRIES = 10
 
@@ -75,7 +75,7 @@ def _tried(
                 ready = chain.write_ahead(found, leave=leave, arrivals=comes)
             else:
                 ready = sealing.ready(found, leave=leave, arrivals=comes)
-            with act() as now:
+            with begin_write() as now:
                 write(by, ready, now)
                 if ready.ahead:
                     chain.switched()

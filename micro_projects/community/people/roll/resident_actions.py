@@ -12,14 +12,14 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.alike import bare
-from micro_projects.community.people.identity import keep_number, phone_forms, recognised
+from micro_projects.community.people.identity import keep_number, match_people, phone_forms
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, households, resident_rules, sealing
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import public_name
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -40,7 +40,7 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     """Somebody who came with their document. Known already, from an office or an earlier year, they stay one person."""
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
-    person_id = recognised([said])[0]
+    person_id = match_people([said])[0]
     other = Details()
     if person_id is not None:
         require_on_none(person_id, place)
@@ -52,7 +52,7 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
         person_id = person.id
     household, _ = households.as_kept(place.id, said.household, said.grid_id)
     entry = actions.enrol(place.id, said.grid_id, person_id, household, now, age_band=band, sex=sex)
-    journal.write(
+    journal.write_audit_entry(
         by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
     )
     db.session.flush()
@@ -101,7 +101,7 @@ def mend_resident(
         entry.household, _ = households.as_kept(place.id, said.household, said.grid_id, but=entry.id)
     entry.grid_id = said.grid_id or entry.grid_id
     facts = {"why": why} if said.national_id else {}
-    journal.write(
+    journal.write_audit_entry(
         by,
         "people.mend_resident",
         None,
@@ -141,7 +141,7 @@ def _rename(person_id: int, name: str) -> None:
 
 
 def _seal(person_id: int, said: Details, now: datetime) -> None:
-    key = found(queries.key_of(person_id), rules.NO_ENTRY)
+    key = require_found(queries.key_of(person_id), rules.NO_ENTRY)
     new = sealing.sealed(key, name=said.name, national_id=said.national_id, phone=said.phone)
     index = queries.vault().index("phone", said.phone)
     if said.phone and ending.before_new_phones({person_id: index}, now):

@@ -22,12 +22,12 @@ from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 __all__ = ["helped"]
 
@@ -36,7 +36,7 @@ __all__ = ["helped"]
 @allow("people.roll")
 def find_on_roll(place: str) -> Any:
     """Who is meant; what was typed stands in no address and no log. One hit opens at once."""
-    community, typed = kept_by_me(place), text.line(request.form.get("q", ""))[:80]
+    community, typed = kept_by_me(place), text.clean_line(request.form.get("q", ""))[:80]
     found = search.search(community.id, typed)
     if found.only:
         code = found.only.entry.code
@@ -68,10 +68,10 @@ def add_resident_post(place: str) -> Any:
 
     return handle_form(
         form,
-        lambda at: resident_actions.add_resident(me(), community, form.details(), at),
-        lambda refused: _adding(community, form, lines(refused)),
+        lambda at: resident_actions.add_resident(get_actor(), community, form.details(), at),
+        lambda refused: _adding(community, form, format_refusal_lines(refused)),
         then,
-        within=act,
+        within=begin_write,
     )
 
 
@@ -107,7 +107,7 @@ def _entry_page(community: Place, code: str, **more: Any) -> str:
         listed=listed,
         who=search.listed(community.id, code),
         reached=codes.reached_by([listed.entry.person_id]),
-        helps=bool(codes.helped_by(me(), community.path, [listed.entry.person_id], now())),
+        helps=bool(codes.helped_by(get_actor(), community.path, [listed.entry.person_id], now())),
         other_grids=households.other_grids(listed.entry) if "done" in request.args else [],
         mending=mending,
         reasons=REASONS,
@@ -125,12 +125,14 @@ def mend_resident(place: str, code: str) -> Any:
 
     def do(at: datetime) -> None:
         said, why = form.details(), form.why.data or ""
-        resident_actions.mend_resident(me(), community, entry, said, at, why=why)
+        resident_actions.mend_resident(get_actor(), community, entry, said, at, why=why)
 
     return handle_form(
         form,
         do,
-        lambda refused: _entry_page(community, code, mending=form, mending_extra=lines(refused)),
+        lambda refused: _entry_page(
+            community, code, mending=form, mending_extra=format_refusal_lines(refused)
+        ),
         url_for("people.roll_entry", place=community.code, code=code, done="mended"),
     )
 
@@ -143,8 +145,10 @@ def remove_from_roll(place: str, code: str) -> Any:
     entry = queries.listed(code, community.id).entry
     return handle_form(
         form,
-        lambda at: roll_actions.remove_from_roll(me(), community, entry, form.reason.data, at),
-        lambda refused: _entry_page(community, code, removing=form, removing_extra=lines(refused)),
+        lambda at: roll_actions.remove_from_roll(get_actor(), community, entry, form.reason.data, at),
+        lambda refused: _entry_page(
+            community, code, removing=form, removing_extra=format_refusal_lines(refused)
+        ),
         url_for("people.roll", place=community.code),
     )
 
@@ -158,12 +162,14 @@ def open_resident_account(place: str, code: str) -> Any:
     return handle_form(
         form,
         lambda at, hashed: roll_actions.open_resident_account(
-            me(), community, entry, form.login.data, hashed, at
+            get_actor(), community, entry, form.login.data, hashed, at
         ),
-        lambda refused: _entry_page(community, code, opening=form, opening_extra=lines(refused)),
+        lambda refused: _entry_page(
+            community, code, opening=form, opening_extra=format_refusal_lines(refused)
+        ),
         url_for("people.roll_entry", place=community.code, code=code),
         ahead=lambda: actions.hash_if_strong(form.password.data),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -175,14 +181,16 @@ def reset_resident_password(place: str, code: str) -> Any:
     listed = queries.listed(code, community.id)
 
     def reset(at: datetime, hashed: str) -> None:
-        account = found(queries.account(listed.login or ""), rules.NO_ACCOUNT)
-        actions.reset_password(me(), community, account, hashed, at)
+        account = require_found(queries.account(listed.login or ""), rules.NO_ACCOUNT)
+        actions.reset_password(get_actor(), community, account, hashed, at)
 
     return handle_form(
         form,
         reset,
-        lambda refused: _entry_page(community, code, resetting=form, resetting_extra=lines(refused)),
+        lambda refused: _entry_page(
+            community, code, resetting=form, resetting_extra=format_refusal_lines(refused)
+        ),
         url_for("people.roll_entry", place=community.code, code=code, reset=1),
         ahead=lambda: actions.hash_if_strong(form.password.data),
-        within=act,
+        within=begin_write,
     )

@@ -97,7 +97,7 @@ def by_number(place_id: int, typed: str) -> RollEntry | None:
 
 def _words(typed: str) -> list[str]:
     """What was typed, word by word; a number written in groups (138 6796) is one."""
-    words = text.line(typed).split()[:6]
+    words = text.clean_line(typed).split()[:6]
     joined = "".join(words)
     return [joined] if len(joined) >= _NUMBER and joined[:-1].isdigit() else words
 

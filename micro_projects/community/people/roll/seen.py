@@ -20,7 +20,7 @@ ACTS = (
 )
 
 
-def last() -> int:
+def get_last_audit_id() -> int:
     """The journal's last number; read it before the roll."""
     return db.session.scalar(select(func.max(JournalEntry.id))) or 0
 

@@ -15,7 +15,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
 from micro_projects.web.paging import SIZE, after_id, page
 
@@ -24,7 +24,7 @@ from micro_projects.web.paging import SIZE, after_id, page
 @allow("people.roll_check")
 def roll_check() -> Any:
     """Whether I stand on a roll, and where."""
-    return render_template("community/people/roll/roll_check.html", entry=queries.my_entry(me().id))
+    return render_template("community/people/roll/roll_check.html", entry=queries.my_entry(get_actor().id))
 
 
 @bp.get("/c/<place>/roll")
@@ -32,7 +32,7 @@ def roll_check() -> Any:
 def roll(place: str) -> Any:
     """A community's roll, for those who keep it."""
     community = kept_by_me(place)
-    household = text.line(request.args.get("household", ""))[:30]
+    household = text.clean_line(request.args.get("household", ""))[:30]
     rows = page(queries.roll_page(community.id, after_id(), SIZE + 1, household), lambda row: row[0].id)
     return render_template(
         "community/people/roll/roll.html",
@@ -57,5 +57,5 @@ def roll_sample(place: str) -> Any:
 def kept_by_me(code: str) -> Place:
     """The community, when its roll is mine to keep; refused otherwise."""
     community = places.community(code)
-    require(may(me(), "people.roll", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "people.roll", community.id, community.path), NOT_ALLOWED)
     return community

@@ -11,7 +11,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.own_data.queries import was_closed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import permit
 
 NOT_KNOWN = Refusal(
@@ -31,7 +31,7 @@ CLOSED = Refusal(
 def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> Account:
     """The account of an identity number; a first one is called by a number. Nobody knows `no_password`."""
     permit(by, "people.sign_in", 0, "")
-    person_id = found(queries.person_with("national_id", national_id), NOT_KNOWN)
+    person_id = require_found(queries.person_with("national_id", national_id), NOT_KNOWN)
     account = db.session.get(Account, person_id)
     if account is not None and account.password_hash:
         require(account.closed_at is None, NOT_KNOWN)
@@ -40,5 +40,5 @@ def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> 
     if account is not None and queries.has_two_step(person_id):  # its password ended with an office
         require(account.closed_at is None, NOT_KNOWN)
         return account
-    journal.write(by, "people.open_by_identity", None, now, on_behalf_of=person_id)
+    journal.write_audit_entry(by, "people.open_by_identity", None, now, on_behalf_of=person_id)
     return choose(person_id, "", no_password, now)

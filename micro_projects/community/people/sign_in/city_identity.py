@@ -9,7 +9,7 @@ from flask import current_app
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import kinds
-from micro_projects.tables.columns import Written, Wrong
+from micro_projects.tables.columns import CellError, ColumnFormat
 
 SECONDS = 10
 """So long the provider may take to answer."""
@@ -34,8 +34,10 @@ def national_id() -> str:
     client, settings = _client(), current_app.extensions["settings"]
     claims = _asked(lambda: _claims(client, settings))
     try:
-        number = str(kinds.IDENTITY.read(str(claims.get(settings.oidc_claim, "")), Written("", typed=True)))
-    except Wrong:
+        number = str(
+            kinds.IDENTITY.read(str(claims.get(settings.oidc_claim, "")), ColumnFormat("", typed=True))
+        )
+    except CellError:
         number = ""
     if not number:
         current_app.logger.warning("city identity: no identity number in claim %s", settings.oidc_claim)

@@ -13,7 +13,7 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.sign_in import city_actions, city_identity, two_step_views
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import allow
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 NEXT = "after_city"
 VOUCHED = Actor(None, "统一身份认证的人")  # zh only
@@ -34,7 +34,7 @@ def back_from_city() -> Any:
     """Signed in, as with a password: whoever has a second step is asked for it here too."""
     national_id, next_page = city_identity.national_id(), session.pop(NEXT, "")
     no_password = hash_password(secrets.token_urlsafe(32))
-    with act() as at:
+    with begin_write() as at:
         account = city_actions.account_of(VOUCHED, national_id, no_password, at)
     if queries.has_two_step(account.person_id):
         return two_step_views.ask_code(account, next_page)

@@ -11,7 +11,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.sign_in.two_step_rules import OFFICES, WORKING_DAY
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.context import now
-from micro_projects.web.converters import whole
+from micro_projects.web.converters import parse_integer
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]
@@ -45,7 +45,7 @@ def _without_offices(actor: Actor) -> Actor:
 def load(session_id: str) -> SignedIn | None:
     """The signed-in person of a session, or None when it ended."""
     person_id, epoch, two_steps = (*session_id.split(":"), "", "")[:3]
-    if whole(person_id) is None or whole(epoch) is None:
+    if parse_integer(person_id) is None or parse_integer(epoch) is None:
         return None
     at = now()
     acts = has_request_context() and request.method == "POST"
@@ -61,4 +61,8 @@ def named() -> tuple[int, int] | None:
     None for nobody, and for who came with a code: whether that still holds depends on their offices.
     """
     person_id, _, epoch = str(session.get("_user_id", "")).partition(":")
-    return None if whole(person_id) is None or whole(epoch) is None else (int(person_id), int(epoch))
+    return (
+        None
+        if parse_integer(person_id) is None or parse_integer(epoch) is None
+        else (int(person_id), int(epoch))
+    )

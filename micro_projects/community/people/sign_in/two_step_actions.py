@@ -38,7 +38,7 @@ def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | N
         PersonSecret(person_id=by.id, kind=f"{SPARE}_{n}", blind_index=_index(code))
         for n, code in enumerate(spare)
     )
-    journal.write(by, "people.two_step", None, now)
+    journal.write_audit_entry(by, "people.two_step", None, now)
     return spare
 
 
@@ -46,7 +46,7 @@ def stop(by: Actor, now: datetime) -> None:
     """The password alone again. Ask for a code first."""
     permit(by, "people.two_step", 0, "")
     forget(by.id)
-    journal.write(by, "people.stop_two_step", None, now)
+    journal.write_audit_entry(by, "people.stop_two_step", None, now)
 
 
 def fits(person_id: int, typed: str, now: datetime) -> bool:
@@ -88,4 +88,4 @@ def _keep(person_id: int, kind: str, value: str) -> None:
 
 
 def _index(spare: str) -> bytes:
-    return queries.vault().index(SPARE, base32.plain(spare))
+    return queries.vault().index(SPARE, base32.normalize_code(spare))

@@ -60,7 +60,7 @@ def code(secret: str, step: int) -> str:
 def step_of(secret: str, typed: str, now: datetime) -> int | None:
     """The step whose code was typed, if it is about now."""
     present = int(now.timestamp()) // SECONDS
-    plain = base32.plain(typed).encode()
+    plain = base32.normalize_code(typed).encode()
     steps = range(present - DRIFT, present + DRIFT + 1)
     return next((step for step in steps if hmac.compare_digest(code(secret, step).encode(), plain)), None)
 

@@ -13,7 +13,7 @@ from micro_projects.community.people import actions, queries
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import SetUpTwoStep, SignInCode, StopTwoStep
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.rules import WAIT, WINDOW, WRONG_SIGN_IN, wait
+from micro_projects.community.people.rules import WAIT, WINDOW, WRONG_SIGN_IN, compute_wait_minutes
 from micro_projects.community.people.sign_in import two_step_actions as steps
 from micro_projects.community.people.sign_in import two_step_rules as rules
 from micro_projects.community.people.sign_in.sessions import SignedIn
@@ -22,12 +22,12 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now, real_now
-from micro_projects.web.errors import lines, words
+from micro_projects.web.context import get_actor, now, real_now
+from micro_projects.web.errors import format_refusal_lines, translate_refusal
 from micro_projects.web.pdf.render import drawn_secret
-from micro_projects.web.secret_flash import by_browser, hand, handed
+from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
 from micro_projects.web.security import same_site
-from micro_projects.web.transactions import act, counting
+from micro_projects.web.transactions import begin_attempt, begin_write
 
 HALF = "half_signed_in"
 
@@ -35,11 +35,13 @@ HALF = "half_signed_in"
 def tried(login: str, account: Account | None, password: str) -> bool:
     """Whether it is the account's password. A wrong one counts; refused for a while after too many from here."""
     address = request.remote_addr or ""
-    minutes = wait(queries.attempts(actions.attempt_keys(login, address), now() - WINDOW), now())
+    minutes = compute_wait_minutes(
+        queries.attempts(actions.attempt_keys(login, address), now() - WINDOW), now()
+    )
     require(minutes == 0, WAIT, minutes=minutes)
     if actions.password_fits(account, password):
         return True
-    with counting() as at:
+    with begin_attempt() as at:
         actions.note_attempt(login, address, at)
     return False
 
@@ -47,9 +49,9 @@ def tried(login: str, account: Account | None, password: str) -> bool:
 def not_own_password(account: Account, password: str) -> list[str]:
     """The same for somebody who is signed in, as a field's errors: the browser may have been left open."""
     try:
-        return [] if tried(account.login, account, password) else [words(WRONG_SIGN_IN, {})[0]]
+        return [] if tried(account.login, account, password) else [translate_refusal(WRONG_SIGN_IN, {})[0]]
     except Refused as refused:
-        return lines(refused)
+        return format_refusal_lines(refused)
 
 
 def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any:
@@ -63,7 +65,7 @@ def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any
 
 def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
     """The person is in: the session rotates."""
-    with act() as at:
+    with begin_write() as at:
         actor = queries.actor(account.person_id, at)
         assert actor is not None
         actions.signed_in(actor, at)
@@ -93,7 +95,7 @@ def sign_in_code() -> Any:
             at = _checked(account.person_id, form.code.data)
             return enter(account, request.args.get("next", ""), at)
         except Refused as refused:
-            form.code.errors = lines(refused)
+            form.code.errors = format_refusal_lines(refused)
     return render_template("community/people/sign_in_code.html", form=form), 422 if form.errors else 200
 
 
@@ -108,11 +110,11 @@ def _half_way() -> Account | None:
 def _checked(person_id: int, typed: str) -> int:
     """When a code was right, in seconds. Refuse a wrong one, and all for a while after too many; tries are kept."""
     key = queries.vault().index("attempt", f"code|{person_id}")
-    with counting() as at:
-        minutes = wait(queries.attempts([key], at - WINDOW), at, rules.TRIES)
+    with begin_attempt() as at:
+        minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.TRIES)
         right = not minutes and steps.fits(person_id, typed, real_now())
         if not minutes and not right:
-            actions.note_tries([key], at)
+            actions.record_attempts([key], at)
     require(not minutes, WAIT, minutes=minutes)
     require(right, rules.WRONG_CODE)
     return int(at.timestamp())
@@ -125,26 +127,26 @@ def two_step() -> Any:
     form = SetUpTwoStep()
     if not form.is_submitted() or not rules.is_secret(form.secret.data or ""):
         form.secret.data = rules.fresh_secret()
-    account = db.session.get_one(Account, me().id)
+    account = db.session.get_one(Account, get_actor().id)
     if form.validate_on_submit():
         if wrong := not_own_password(account, form.password.data):
             form.password.errors = wrong
         else:
             try:
-                with act() as at:
-                    spare = steps.set_up(me(), form.secret.data, form.code.data, at, real_now())
+                with begin_write() as at:
+                    spare = steps.set_up(get_actor(), form.secret.data, form.code.data, at, real_now())
             except Refused as refused:
-                form.code.errors = lines(refused)
+                form.code.errors = format_refusal_lines(refused)
             else:
                 login_user(SignedIn(current_user.full, account.epoch, int(at.timestamp())))
-                hand(url_for("people.spare_codes"), spare, at)
+                store_secret(url_for("people.spare_codes"), spare, at)
                 return redirect(url_for("people.spare_codes"), 303) if by_browser() else spare_codes()
     issuer = urlsplit(readable(current_app.extensions["settings"].base_url)).hostname or ""
     page = render_template(
         "community/people/two_step.html",
         form=form,
         square=drawn_secret(rules.address(form.secret.data, account.login, issuer)),
-        stop=StopTwoStep(formdata=None) if queries.has_two_step(me().id) else None,
+        stop=StopTwoStep(formdata=None) if queries.has_two_step(get_actor().id) else None,
         by_city=bool(current_app.extensions["settings"].oidc_issuer),
     )
     return page, 422 if form.errors else 200
@@ -154,7 +156,7 @@ def two_step() -> Any:
 @allow("people.two_step")
 def spare_codes() -> Any:
     """The spare codes that were just made, for a quarter of an hour."""
-    codes = handed(url_for("people.spare_codes"), now())
+    codes = read_secret(url_for("people.spare_codes"), now())
     if codes is None:
         return redirect(url_for("people.two_step"), 303)
     return render_template("community/people/spare_codes.html", codes=codes), {"Cache-Control": "no-store"}
@@ -164,8 +166,8 @@ def spare_codes() -> Any:
 @allow("people.two_step")
 def stop_two_step() -> Any:
     """The password alone again."""
-    _checked(me().id, StopTwoStep().code.data or "")
-    with act() as at:
-        steps.stop(me(), at)
-    login_user(SignedIn(current_user.full, db.session.get_one(Account, me().id).epoch, None))
+    _checked(get_actor().id, StopTwoStep().code.data or "")
+    with begin_write() as at:
+        steps.stop(get_actor(), at)
+    login_user(SignedIn(current_user.full, db.session.get_one(Account, get_actor().id).epoch, None))
     return redirect(url_for("people.account"), 303)

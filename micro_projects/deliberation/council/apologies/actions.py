@@ -27,13 +27,13 @@ def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datet
     """Members cannot come: they say so themselves, or the moderator notes what was said on the telephone."""
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may(by, session, people)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     for person in dict.fromkeys(people):
         require(person in hall.names, refusals.NO_SUCH_MEMBER)
         require(person not in hall.here, refusals.ALREADY_HERE)
         if person not in hall.excused:
             db.session.add(Apology(session_id=session.id, person_id=person, at=now, entered_by=by.id))
-            journal.write(by, "session.excuse", session.ref, now, person=person)
+            journal.write_audit_entry(by, "session.excuse", session.ref, now, person=person)
 
 
 @in_session
@@ -41,11 +41,11 @@ def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], no
     """They can come after all."""
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may(by, session, people)
-    for person in halls.hall(session).excused & set(people):
+    for person in halls.load_session_state(session).excused & set(people):
         db.session.execute(
             delete(Apology).where(Apology.session_id == session.id, Apology.person_id == person)
         )
-        journal.write(by, "session.come_after_all", session.ref, now, person=person)
+        journal.write_audit_entry(by, "session.come_after_all", session.ref, now, person=person)
 
 
 def _require_may(by: Actor, session: CouncilSession, people: Sequence[int]) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.queries import Member
 
 
@@ -26,7 +26,7 @@ class Expected(NamedTuple):
         return self.come - self.needed
 
 
-def expected(hall: Hall) -> Expected:
+def expected(hall: SessionState) -> Expected:
     """How many will come when everybody else does."""
     away = [m for m in hall.members if m.person_id in hall.excused and m.person_id not in hall.here]
     return Expected(away, len(hall.members) - len(away), hall.count().needed)

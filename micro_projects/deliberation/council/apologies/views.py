@@ -11,8 +11,8 @@ from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.live.views import back, ticked_or_me
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.transactions import act
+from micro_projects.web.context import get_actor
+from micro_projects.web.transactions import begin_write
 
 
 @bp.post("/sessions/<code>/apologies")
@@ -22,6 +22,6 @@ def excuse(code: str) -> Any:
     session = queries.session(code)
     people, own = ticked_or_me(session)
     do = apology_actions.come_after_all if "after_all" in request.form else apology_actions.excuse
-    with act() as at:
-        do(me(), session, people, at)
+    with begin_write() as at:
+        do(get_actor(), session, people, at)
     return back(code, own)

@@ -22,16 +22,16 @@ from micro_projects.deliberation.council.convening import actions as convening_a
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.hall import typed_text
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import AgendaDue, fill, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message, format_message
 
 SET_TITLE = N_("设立常务委员会（%(code)s）")
 SET_TEXT = N_(
@@ -82,15 +82,15 @@ def draft(
     db.session.add_all(CommitteeMember(committee_id=row.id, person_id=one) for one in chosen)
     db.session.add_all(CommitteePurpose(committee_id=row.id, purpose=one) for one in allowed)
     db.session.flush()
-    journal.write(by, "committee.draft", row.ref, now, members=len(chosen))
+    journal.write_audit_entry(by, "committee.draft", row.ref, now, members=len(chosen))
     return row
 
 
 def withdraw(by: Actor, place: Place, now: datetime) -> None:
     """The moderator takes the draft back before it is voted on."""
     permit(by, "committee.draft", place.id, place.path)
-    waiting = found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
-    journal.move(waiting.row, COMMITTEE, "drop", by=by, at=now)
+    waiting = require_found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
+    journal.apply_transition(waiting.row, COMMITTEE, "drop", by=by, at=now)
 
 
 def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -99,7 +99,7 @@ def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
     if waiting is None:
         return []
     row = waiting.row
-    text = say(
+    text = build_message(
         SET_TEXT,
         n=len(waiting.members),
         names="、".join(_names(waiting, now)),
@@ -107,7 +107,7 @@ def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
         may="、".join(MAY[one] for one in waiting.purposes),
         limit=row.amount_limit,
     )
-    return [AgendaDue(Subject(row.KIND, row.id), row.code, say(SET_TITLE, code=row.code), text)]
+    return [AgendaDue(Subject(row.KIND, row.id), row.code, build_message(SET_TITLE, code=row.code), text)]
 
 
 def _names(committee: Committee, now: datetime) -> list[str]:
@@ -120,13 +120,13 @@ def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     waiting = committee_queries.one(subject_id)
     row = waiting.row
     if choice != "carry":
-        journal.move(row, COMMITTEE, "drop", by=by, at=now)
+        journal.apply_transition(row, COMMITTEE, "drop", by=by, at=now)
         return
     old = committee_queries.standing(row.place_id)
     if old is not None:
-        journal.move(old, COMMITTEE, "replace", by=by, at=now)
+        journal.apply_transition(old, COMMITTEE, "replace", by=by, at=now)
         _call_off(old, by, now)
-    journal.move(row, COMMITTEE, "set", by=by, at=now)
+    journal.apply_transition(row, COMMITTEE, "set", by=by, at=now)
     _disclose(waiting, now)
 
 
@@ -142,11 +142,11 @@ def _disclose(set_: Committee, now: datetime) -> None:
     disclose_about(
         row,
         "committee.set",
-        say(DISCLOSED, n=len(set_.members), until={"day": row.until_on.isoformat()}),
+        build_message(DISCLOSED, n=len(set_.members), until={"day": row.until_on.isoformat()}),
         at=now,
         facts={
             "limit": row.amount_limit.fen,
-            "members": [person(name) for name in _names(set_, now)],
+            "members": [mark_person_name(name) for name in _names(set_, now)],
             "purposes": [{"purpose": one} for one in set_.purposes],
             "until_on": row.until_on.isoformat(),
         },
@@ -161,8 +161,8 @@ def report_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             Subject(CouncilSession.KIND, s.id),
             s.code,
-            say(REPORT_TITLE, code=s.code),
-            say(REPORT_TEXT, code=s.code, results=_results(decided.get(s.id, []))),
+            build_message(REPORT_TITLE, code=s.code),
+            build_message(REPORT_TEXT, code=s.code, results=_results(decided.get(s.id, []))),
         )
         for s in waiting
     ]
@@ -171,7 +171,7 @@ def report_due(place_id: int, now: datetime) -> list[AgendaDue]:
 def _results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
     """Item after item, in Chinese, with the counts: the program's words, nobody's."""
     return "；".join(
-        f"第{item.number}项“{fill(item.title, json.loads(item.title_facts), 'zh')}”"
+        f"第{item.number}项“{format_message(item.title, json.loads(item.title_facts), 'zh')}”"
         + (f"的第{motion.part}部分“{typed_text(motion)}”" if motion.part else "")
         + rules.MOTION_STATES[motion.state]
         + (
@@ -188,4 +188,6 @@ def report_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
     if db.session.get(CommitteeReport, subject_id) is None:
         db.session.add(CommitteeReport(session_id=subject_id, heard_at=now))
         db.session.flush()
-        journal.write(by, "committee.report", Subject(CouncilSession.KIND, subject_id), now, choice=choice)
+        journal.write_audit_entry(
+            by, "committee.report", Subject(CouncilSession.KIND, subject_id), now, choice=choice
+        )

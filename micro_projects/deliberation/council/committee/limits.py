@@ -15,12 +15,12 @@ from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.extensions import db
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 
 
 def meeting(place: Place, on: date) -> Committee:
     """The committee that may meet on a day; refused when the council has none, or its time is over."""
-    return found(committee_queries.in_force(place.id, on), committee_rules.NO_COMMITTEE)
+    return require_found(committee_queries.in_force(place.id, on), committee_rules.NO_COMMITTEE)
 
 
 def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> list[bool]:

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.committee.rules import COMMITTEE, MAY
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -54,25 +54,25 @@ class CommitteeReport(Base):
     heard_at: Mapped[datetime]
 
 
-only_steps("committee", COMMITTEE)
+enforce_transitions("committee", COMMITTEE)
 never_deleted("committee")
 for table in ("committee_member", "committee_purpose"):
     append_only(table)
-    guard(
+    add_check_trigger(
         f"{table}_in_draft",
         table,
         when="INSERT",
         sqlite_if="NOT EXISTS (SELECT 1 FROM committee c WHERE c.id = NEW.committee_id AND c.state = 'drafted')",
     )
 append_only("committee_report")
-guard(
+add_check_trigger(
     "committee_fixed",
     "committee",
     when="UPDATE",
     sqlite_if="NEW.until_on <> OLD.until_on OR NEW.amount_limit <> OLD.amount_limit",
 )
 # Only what the council carried sets a committee; and one at a time.
-guard(
+add_check_trigger(
     "committee_by_motion",
     "committee",
     when="UPDATE",
@@ -84,7 +84,7 @@ guard(
         "WHERE c.id <> NEW.id AND c.state = 'in_force' AND s.place_id = n.place_id))"
     ),
 )
-guard(
+add_check_trigger(
     "agenda_item_within_limits",
     "agenda_item",
     when="INSERT",

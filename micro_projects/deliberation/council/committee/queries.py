@@ -21,7 +21,7 @@ from micro_projects.deliberation.council.committee.rules import NO_COMMITTEE, ru
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 MOST_SESSIONS = 50
 """That the committee's page lists; the council's list has them all."""
@@ -100,7 +100,9 @@ def standing(place_id: int) -> StandingCommittee | None:
 
 def one(committee_id: int) -> Committee:
     """A committee by its id."""
-    return found(next(iter(_of([db.session.get_one(StandingCommittee, committee_id)])), None), NO_COMMITTEE)
+    return require_found(
+        next(iter(_of([db.session.get_one(StandingCommittee, committee_id)])), None), NO_COMMITTEE
+    )
 
 
 def member_ids(committee_id: int) -> set[int]:

@@ -19,11 +19,11 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
-from micro_projects.web.transactions import act
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/c/<place>/council/committee")
@@ -39,7 +39,7 @@ def committee(place: str) -> Any:
         current = current._replace(members=still)
     draft = next((c for c in every if c.row.state == "drafted"), None)
     if draft is not None:
-        shows(draft.row.id)
+        record_version(draft.row.id)
     return render_template(
         "deliberation/council/committee.html",
         place=community,
@@ -52,7 +52,7 @@ def committee(place: str) -> Any:
         most=committee_queries.MOST_SESSIONS,
         words=committee_rules.MAY,
         states=committee_rules.COMMITTEE_STATES,
-        may_draft=may(me_or_none(), "committee.draft", community.id, community.path),
+        may_draft=may(get_actor_or_none(), "committee.draft", community.id, community.path),
     )
 
 
@@ -61,13 +61,13 @@ def committee(place: str) -> Any:
 def draft_committee(place: str) -> Any:
     """Prepare what the council is to vote on."""
     community, form = places.community(place), DraftCommittee()
-    require(may(me(), "committee.draft", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "committee.draft", community.id, community.path), NOT_ALLOWED)
     listed = {m.token: m for m in queries.members(community.id, today())}
     form.members.choices = [SelectChoice(t, f"{m.name}（{m.seat}）") for t, m in listed.items()]
     return handle_form(
         form,
         lambda at: committee_actions.draft(
-            me(),
+            get_actor(),
             community,
             [listed[token].person_id for token in form.members.data or ()],
             form.purposes.data or (),
@@ -75,7 +75,7 @@ def draft_committee(place: str) -> Any:
             form.until_on.data,
             at,
         ),
-        lambda refused: _draft_page(community, form, lines(refused)),
+        lambda refused: _draft_page(community, form, format_refusal_lines(refused)),
         url_for("council.committee", place=place),
     )
 
@@ -89,8 +89,8 @@ def _draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
 def withdraw_committee(place: str) -> Any:
     """Take the draft back that the page showed."""
     community = places.community(place)
-    with act() as at:
+    with begin_write() as at:
         if waiting := committee_queries.drafted(community.id):
             require_unchanged(waiting.row.id)
-        committee_actions.withdraw(me(), community, at)
+        committee_actions.withdraw(get_actor(), community, at)
     return redirect(url_for("council.committee", place=place), 303)

@@ -27,7 +27,7 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, requirement_queries, rules
 from micro_projects.deliberation.council.sessions.actions import AS_TYPED, TOPIC, new_item, url
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -39,7 +39,7 @@ from micro_projects.proposals.proposal import notifications as proposal_letters
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 CALLED = N_("居民议事会会议%(session)s定于%(at)s在%(venue)s召开，议程共%(items)d项，居民可以旁听。")
 CANCELLED = N_("居民议事会会议%(session)s取消：%(reason)s")
@@ -124,8 +124,10 @@ def convene(
     for requirement in required:
         requirement.session_id = session.id
         if requirement.state == "reached":
-            journal.move(requirement, rules.REQUIREMENT, "meet", by=by, at=now, session=session.code)
-    journal.write(by, "session.convene", session.ref, now, items=len(items), third=third)
+            journal.apply_transition(
+                requirement, rules.REQUIREMENT, "meet", by=by, at=now, session=session.code
+            )
+    journal.write_audit_entry(by, "session.convene", session.ref, now, items=len(items), third=third)
     find_all_recusals(session, items, now)
     _tell_called(session, items, [(d, (left_out or {})[d.key]) for d in out], now)
     live.publish_called(session, items, now)
@@ -207,10 +209,17 @@ def add_items(
         for number, d in enumerate(due, after + 1)
     ]
     items += [
-        new_item(session, number, now, rules.FREE, say(TOPIC, topic=topic), say(AS_TYPED, text=topic))
+        new_item(
+            session,
+            number,
+            now,
+            rules.FREE,
+            build_message(TOPIC, topic=topic),
+            build_message(AS_TYPED, text=topic),
+        )
         for number, topic in enumerate(topics, after + len(items) + 1)
     ]
-    for item, key in zip(items, bulk.numbers(AgendaItem, len(items)), strict=True):
+    for item, key in zip(items, bulk.reserve_ids(AgendaItem, len(items)), strict=True):
         item.id = key  # else SQLite is sent one at a time
     db.session.add_all(items)
     db.session.flush()
@@ -224,7 +233,7 @@ def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: dateti
     authors = interested.in_any(d.due.subject for d in due if d.due.subject.kind == "proposal")
     starts = {"moment": session.starts_at.isoformat()}
     told = Sentence(notifications.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
-    inbox.send(sorted(authors), told, url(session), now)
+    inbox.send_notification(sorted(authors), told, url(session), now)
 
 
 def pass_on_to_appellants(
@@ -264,7 +273,7 @@ def _tell_called(
 ) -> None:
     members = member_queries.members_of(session)
     starts = {"moment": session.starts_at.isoformat()}
-    inbox.send(
+    inbox.send_notification(
         (m.person_id for m in members),
         Sentence(notifications.CALLED, {"session": session.code, "at": starts, "venue": session.venue}),
         url(session),
@@ -291,7 +300,9 @@ def called_facts(
     return {
         "agenda": agenda_facts(items),
         "kind": session.kind,
-        "left_out": [{"code": d.due.code, "purpose": d.purpose, "reason": said(why)} for d, why in out],
+        "left_out": [
+            {"code": d.due.code, "purpose": d.purpose, "reason": mark_user_text(why)} for d, why in out
+        ],
         "members": members,
         "observers": session.observers,
         "online": session.online,
@@ -323,15 +334,21 @@ def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> No
 def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
     """The same as a consequence. Called by acts that permit."""
     session.cancelled_reason = reason
-    journal.move(session, rules.SESSION, "cancel", by=by, at=now)
+    journal.apply_transition(session, rules.SESSION, "cancel", by=by, at=now)
     told = {"session": session.code, "reason": reason}
-    inbox.send(
+    inbox.send_notification(
         concerned(session),
-        say(notifications.CANCELLED, **told, instead=True),
+        build_message(notifications.CANCELLED, **told, instead=True),
         url(session),
         now,
         at_once=True,
     )
     items = db.session.scalars(select(AgendaItem).filter_by(session_id=session.id, state="waiting")).all()
     pass_on_to_appellants(session, items, notifications.TELL_OF_CANCELLING, now)
-    disclose_about(session, "session.cancelled", say(CANCELLED, **told), now, {"reason": said(reason)})
+    disclose_about(
+        session,
+        "session.cancelled",
+        build_message(CANCELLED, **told),
+        now,
+        {"reason": mark_user_text(reason)},
+    )

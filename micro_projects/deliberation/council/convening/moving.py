@@ -55,7 +55,7 @@ def move(
         apology_actions.drop(session)
     session.starts_at, session.venue, session.online = starts_at, venue, online
     db.session.flush()
-    journal.write(by, "session.move", session.ref, now)
+    journal.write_audit_entry(by, "session.move", session.ref, now)
     told = {
         "session": session.code,
         "at": {"moment": starts_at.isoformat()},
@@ -63,7 +63,9 @@ def move(
         "reason": reason,
     }
     members = member_queries.members_of(session)
-    inbox.send(concerned(session), Sentence(notifications.MOVED, told | {"instead": True}), url(session), now)
+    inbox.send_notification(
+        concerned(session), Sentence(notifications.MOVED, told | {"instead": True}), url(session), now
+    )
     items = items_of(session)
     pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     facts = called_facts(session, items, len(members))

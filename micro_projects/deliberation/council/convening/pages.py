@@ -25,9 +25,9 @@ from micro_projects.deliberation.council.sessions.forms import (
 )
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.web.access import may
-from micro_projects.web.context import me_or_none, now
+from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import mark
+from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.paging import SIZE, after_id, page
 
 
@@ -47,7 +47,7 @@ class Demand(NamedTuple):
 def sessions_page(community: Place, form: Topic | None = None, extra: list[str] | None = None) -> str:
     """The list, with what members and residents require, and the form somebody is filling in."""
     rows = queries.sessions(community.id, after_id(), SIZE + 1)
-    who = me_or_none()
+    who = get_actor_or_none()
     waiting = {line[0].by: line for line in requirement_queries.requirements(community.id)}
     mine = (
         requirement_queries.signed_by(who.person_id, [line[0].id for line in waiting.values()])
@@ -81,7 +81,7 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
         place=community,
         page=page(rows, lambda s: s.id),
         demands=demands,
-        mark_of=mark,
+        mark_of=hash_version,
         pack=pack,
         may_convene=may(who, "session.convene", community.id, community.path),
     )
@@ -100,7 +100,9 @@ def _as_called(session: CouncilSession) -> MoveSession:
     return MoveSession(None, starts_at=at, venue=session.venue, online=session.online)
 
 
-def _offices(hall: halls.Hall, typed: OfficeDecision | None, number: int | None) -> dict[int, OfficeDecision]:
+def _offices(
+    hall: halls.SessionState, typed: OfficeDecision | None, number: int | None
+) -> dict[int, OfficeDecision]:
     """A form with ids of its own for each motion that waits for the sub-district; `typed` is that of `number`."""
     forms = {}
     for motion in hall.motions:
@@ -114,8 +116,8 @@ def _offices(hall: halls.Hall, typed: OfficeDecision | None, number: int | None)
 def session_page(code: str, **forms: Any) -> str:
     """The public page, with whatever form somebody is filling in."""
     one, place = queries.session_and_place(code)
-    who = me_or_none()
-    hall = halls.hall(one)
+    who = get_actor_or_none()
+    hall = halls.load_session_state(one)
     context = {
         "moving": _as_called(one),
         "cancel": Reason(None),
@@ -133,7 +135,7 @@ def session_page(code: str, **forms: Any) -> str:
         hall=hall,
         count=hall.count(),
         offices=_offices(hall, forms.get("office"), forms.get("deciding")),
-        shown=wording.shown,
+        shown=wording.format_stored_message,
         chairs=may(who, "session.open", place.id, place.path),
         seated=bool(who and who.person_id in hall.names),
         decides=decides,

@@ -23,21 +23,21 @@ from micro_projects.web.pdf.documents import Data, Document
 @allow("session.read")
 def agenda_pdf(code: str) -> Any:
     """The agenda on paper."""
-    return documents.printed(lambda: _agenda(code), f"{code}-agenda")
+    return documents.send_pdf(lambda: _agenda(code), f"{code}-agenda")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet.pdf")
 @allow("session.read")
 def sign_in_sheet(code: str) -> Any:
     """The sheet that members sign at the door."""
-    return documents.printed(lambda: _sign_in(code), f"{code}-sign-in")
+    return documents.send_pdf(lambda: _sign_in(code), f"{code}-sign-in")
 
 
 @bp.get("/sessions/<code>/minutes.pdf")
 @allow("session.read")
 def minutes_sheet(code: str) -> Any:
     """The minutes on paper."""
-    return documents.printed(lambda: _minutes(code), f"{code}-minutes")
+    return documents.send_pdf(lambda: _minutes(code), f"{code}-minutes")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet")
@@ -68,12 +68,12 @@ def _when_and_where(session: CouncilSession, members: int = 0) -> Data:
 
 def _agenda(code: str) -> Document:
     session, place = queries.session_and_place(code)
-    items = halls.hall(session).items
-    texts = [wording.shown(item.title, item.title_facts) for item in items]
+    items = halls.load_session_state(session).items
+    texts = [wording.format_stored_message(item.title, item.title_facts) for item in items]
     motions = [
         [
             *(
-                [_("将表决的动议：%(text)s", text=wording.shown(item.text, item.text_facts))]
+                [_("将表决的动议：%(text)s", text=wording.format_stored_message(item.text, item.text_facts))]
                 if item.purpose != "free"
                 else []
             ),

@@ -32,7 +32,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import ProposalVersion
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import AgendaDue, say
+from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 SUPPLEMENTED = N_("居民议事会会议%(session)s补充%(items)d项议题，会议时间和地点不变。")
 
@@ -56,12 +56,12 @@ def supplement(
     require(due or topics, refusals.NOTHING_TO_ADD)
     last = max(i.number for i in items_of(session))
     items = add_items(session, due, topics, now, after=last)
-    journal.write(by, "session.supplement", session.ref, now, items=[i.number for i in items])
+    journal.write_audit_entry(by, "session.supplement", session.ref, now, items=[i.number for i in items])
     find_all_recusals(session, items, now)
     members = member_queries.members_of(session)
-    told = say(notifications.SUPPLEMENTED, session=session.code)
-    inbox.send((m.person_id for m in members), told, url(session), now, at_once=True)
-    sentence = say(SUPPLEMENTED, session=session.code, items=len(items))
+    told = build_message(notifications.SUPPLEMENTED, session=session.code)
+    inbox.send_notification((m.person_id for m in members), told, url(session), now, at_once=True)
+    sentence = build_message(SUPPLEMENTED, session=session.code, items=len(items))
     facts: dict[str, object] = {"agenda": agenda_facts(items), "starts_at": session.starts_at.isoformat()}
     disclose_about(session, "session.supplemented", sentence, now, facts)
     return items

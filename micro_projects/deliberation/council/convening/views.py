@@ -26,13 +26,13 @@ from micro_projects.deliberation.council.sessions.forms import Convene, Suppleme
 from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel.clock import days_ahead
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import adds_nothing
-from micro_projects.proposals.proposal.withheld import told_texts
+from micro_projects.proposals.proposal.withheld import redact_versions
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import as_typed
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
@@ -61,7 +61,7 @@ def convene(place: str) -> Any:
 
 def _own(place: str) -> Place:
     community = places.community(place)
-    require(may(me(), "session.convene", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "session.convene", community.id, community.path), NOT_ALLOWED)
     return community
 
 
@@ -91,7 +91,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
         earliest=earliest,
         until=min((d.due.until for d in due if d.due.until and earliest < d.due.until), default=None),
         committee=board,
-        officer=me().holds(frozenset({"officer"}), community.path),
+        officer=get_actor().holds(frozenset({"officer"}), community.path),
         shown=wording.sentence_shown,
     )
 
@@ -116,7 +116,7 @@ def convene_post(place: str) -> Any:
     return handle_form(
         form,
         lambda at, _waits: convening_actions.convene(
-            me(),
+            get_actor(),
             community,
             form.when(),
             form.venue.data,
@@ -128,7 +128,7 @@ def convene_post(place: str) -> Any:
             order=_order(),
             left_out=_left_out(),
         ),
-        lambda refused: _convene(community, form, lines(refused)),
+        lambda refused: _convene(community, form, format_refusal_lines(refused)),
         lambda session: url_for("council.session", code=session.code),
         # The act asks again; by then this process has compiled the statements of every package.
         ahead=lambda: convening_actions.due_motions(community.id, now()),
@@ -138,7 +138,7 @@ def convene_post(place: str) -> Any:
 
 def _order() -> dict[str, int]:
     return {
-        name.removeprefix(NUMBER): found(as_typed(typed), refusals.ORDER_UNREAD, typed=typed[:20])
+        name.removeprefix(NUMBER): require_found(as_typed(typed), refusals.ORDER_UNREAD, typed=typed[:20])
         for name, typed in request.form.items()
         if name.startswith(NUMBER) and typed.strip()
     }
@@ -161,7 +161,7 @@ def supplement(code: str) -> Any:
 
 def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> str:
     session, place = queries.session_and_place(code)
-    require(may(me(), "session.supplement", place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), "session.supplement", place.id, place.path), NOT_ALLOWED)
     pack = cycles.pack_of(place.id)
     board = committee_queries.one(session.committee_id) if session.committee_id else None
     return render_template(
@@ -187,9 +187,9 @@ def supplement_post(code: str) -> Any:
     return handle_form(
         form,
         lambda at: convening_supplement.supplement(
-            me(), queries.session(code), request.form.getlist("item"), form.topic_lines(), at
+            get_actor(), queries.session(code), request.form.getlist("item"), form.topic_lines(), at
         ),
-        lambda refused: _supplement(code, form, lines(refused)),
+        lambda refused: _supplement(code, form, format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )
@@ -207,6 +207,6 @@ def papers(code: str) -> Any:
         session=session,
         place=place,
         papers=sent,
-        texts=dict(zip(versions, told_texts(versions), strict=True)),
-        shown=wording.shown,
+        texts=dict(zip(versions, redact_versions(versions), strict=True)),
+        shown=wording.format_stored_message,
     )

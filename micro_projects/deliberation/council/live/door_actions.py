@@ -26,7 +26,7 @@ def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetim
         door_rules.scanned(secret(), session.code, by.id, scan, now),
         live_refusals.DOOR_CODE_OLD,
     )
-    actions.record_presence(by, halls.hall(session), by.id, "in_person", now)
+    actions.record_presence(by, halls.load_session_state(session), by.id, "in_person", now)
 
 
 def scan_of(by: Actor, session: CouncilSession, code: str, now: datetime) -> str:

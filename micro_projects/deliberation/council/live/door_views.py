@@ -15,14 +15,14 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.pdf.render import drawn_code
-from micro_projects.web.transactions import act
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.pdf.render import draw_qr_code
+from micro_projects.web.transactions import begin_write
 
 
 def _of_the_chair(code: str) -> tuple[CouncilSession, Place]:
     session, place = queries.session_and_place(code)
-    require(may(me(), "session.door", place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), "session.door", place.id, place.path), NOT_ALLOWED)
     return session, place
 
 
@@ -51,7 +51,7 @@ def door_code(code: str) -> Any:
     session, _ = _of_the_chair(code)
     text = door_rules.code(door_actions.secret(), session.code, _slot())
     base: str = current_app.extensions["settings"].base_url
-    drawn = drawn_code(f"{base}{url_for('council.scanned', code=session.code, given=text)}")
+    drawn = draw_qr_code(f"{base}{url_for('council.scanned', code=session.code, given=text)}")
     drawn = drawn.replace("<svg ", '<svg xmlns="http://www.w3.org/2000/svg" ', 1)
     answer = Response(drawn, mimetype="image/svg+xml")
     answer.headers["Cache-Control"] = "no-store"
@@ -64,7 +64,7 @@ def scanned(code: str, given: str) -> Any:
     """What a scan opens: one large button."""
     session, place = queries.session_and_place(code)
     require(session.state in ("checking_in", "open"), live_refusals.NOT_CHECKING_IN)
-    scan = door_actions.scan_of(me(), session, given, now())
+    scan = door_actions.scan_of(get_actor(), session, given, now())
     return render_template("deliberation/council/live/scanned.html", session=session, place=place, scan=scan)
 
 
@@ -73,6 +73,6 @@ def scanned(code: str, given: str) -> Any:
 def check_in_at_door(code: str) -> Any:
     """I am here."""
     session = queries.session(code)
-    with act() as at:
-        door_actions.check_in_at_door(me(), session, request.form.get("scan", "")[:80], at)
+    with begin_write() as at:
+        door_actions.check_in_at_door(get_actor(), session, request.form.get("scan", "")[:80], at)
     return redirect(url_for("council.seat", code=code), 303)

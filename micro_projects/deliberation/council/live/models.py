@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard
+from micro_projects.db.triggers import add_check_trigger
 from micro_projects.extensions import Base
 
 
@@ -21,4 +21,4 @@ class SessionLive(Base):
     at: Mapped[datetime]
 
 
-guard("session_live_grows", "session_live", when="UPDATE", sqlite_if="NEW.version <= OLD.version")
+add_check_trigger("session_live_grows", "session_live", when="UPDATE", sqlite_if="NEW.version <= OLD.version")

@@ -16,7 +16,7 @@ from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.live import state as live_state
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking.floor import lapse
@@ -63,7 +63,7 @@ def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None
 def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
     """What follows from any change of a session, whoever made it."""
     db.session.flush()
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     _note_quorum(by, hall, now)
     floor = speaking_queries.floor(session)
     if lapse(by, hall, floor, now):
@@ -74,7 +74,7 @@ def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
 def publish(session: CouncilSession, now: datetime) -> None:
     """Write what is seen of a session, one version higher."""
     db.session.flush()
-    _write(halls.hall(session), speaking_queries.floor(session), now)
+    _write(halls.load_session_state(session), speaking_queries.floor(session), now)
 
 
 def publish_called(session: CouncilSession, items: list[AgendaItem], now: datetime) -> None:
@@ -90,20 +90,20 @@ def write_missing(now: datetime) -> None:
 
 def state(session: CouncilSession) -> dict[str, Any]:
     """What is public of a session, from what is kept: its row says the same after every act."""
-    return live_state.state(halls.hall(session), speaking_queries.floor(session))
+    return live_state.state(halls.load_session_state(session), speaking_queries.floor(session))
 
 
-def _note_quorum(by: Actor, hall: Hall, now: datetime) -> None:
+def _note_quorum(by: Actor, hall: SessionState, now: datetime) -> None:
     """Since when an open session has no quorum; the clock adjourns it when nobody comes back (jobs)."""
     session, count = hall.session, hall.count()
     if session.state != "open" or count.met == (session.quorum_lost_at is None):
         return
     session.quorum_lost_at = None if count.met else now
     act = "session.quorum_back" if count.met else "session.quorum_lost"
-    journal.write(by, act, session.ref, now, **count._asdict())
+    journal.write_audit_entry(by, act, session.ref, now, **count._asdict())
 
 
-def _write(hall: Hall, floor: Floor, now: datetime) -> None:
+def _write(hall: SessionState, floor: Floor, now: datetime) -> None:
     session = hall.session
     seen = canonical.dump(live_state.state(hall, floor)).decode()
     row = db.session.get(SessionLive, session.id)

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.deliberation.council.speaking.queries import Floor
@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.speaking.queries import Floor
 RUNNING = ("convened", "checking_in", "open")
 
 
-def state(hall: Hall, floor: Floor) -> dict[str, Any]:
+def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
     """Everything that everybody may see of a running session; of one that is over, that it is."""
     session = hall.session
     running = session.state in RUNNING
@@ -38,7 +38,7 @@ def state(hall: Hall, floor: Floor) -> dict[str, Any]:
     }
 
 
-def recall_until(hall: Hall) -> datetime | None:
+def recall_until(hall: SessionState) -> datetime | None:
     """Until when those who left are waited for; then the clock adjourns."""
     session = hall.session
     if session.quorum_lost_at is None:
@@ -46,7 +46,7 @@ def recall_until(hall: Hall) -> datetime | None:
     return session.quorum_lost_at + timedelta(minutes=session.recall_minutes)
 
 
-def _last(hall: Hall) -> int | None:
+def _last(hall: SessionState) -> int | None:
     """The item that was decided last: its result stays in sight until the next begins."""
     decided = [i for i in hall.items if i.state == "decided"]
     return max(decided, key=lambda i: (i.state_since, i.number)).number if decided else None
@@ -60,7 +60,7 @@ def _count(count: rules.Count) -> dict[str, Any]:
     return {"present": count.present, "base": count.base, "needed": count.needed, "met": count.met}
 
 
-def _item(hall: Hall, item: AgendaItem) -> dict[str, Any]:
+def _item(hall: SessionState, item: AgendaItem) -> dict[str, Any]:
     aside = [{"name": r.name, "source": r.source, "reason": r.reason} for r in hall.recusals.get(item.id, [])]
     return {
         "number": item.number,
@@ -74,7 +74,7 @@ def _item(hall: Hall, item: AgendaItem) -> dict[str, Any]:
     }
 
 
-def _motion(hall: Hall, motion: Motion) -> dict[str, Any]:
+def _motion(hall: SessionState, motion: Motion) -> dict[str, Any]:
     names = hall.names
     seen: dict[str, Any] = {
         "number": motion.number,
@@ -104,7 +104,7 @@ def _motion(hall: Hall, motion: Motion) -> dict[str, Any]:
     return seen
 
 
-def _speaking(hall: Hall, floor: Floor) -> dict[str, Any]:
+def _speaking(hall: SessionState, floor: Floor) -> dict[str, Any]:
     now = floor.now
     return {
         "now": _speech(hall, now) if now is not None else None,
@@ -113,7 +113,7 @@ def _speaking(hall: Hall, floor: Floor) -> dict[str, Any]:
     }
 
 
-def _speech(hall: Hall, speech: Speech) -> dict[str, Any]:
+def _speech(hall: SessionState, speech: Speech) -> dict[str, Any]:
     until = None
     if speech.given_at is not None:
         until = speech.given_at + timedelta(seconds=hall.session.speech_seconds + speech.paused_seconds)
@@ -129,7 +129,7 @@ def _speech(hall: Hall, speech: Speech) -> dict[str, Any]:
     }
 
 
-def _presence(hall: Hall) -> dict[str, list[str]]:
+def _presence(hall: SessionState) -> dict[str, list[str]]:
     here = hall.here
     by_channel = {
         channel: [

@@ -24,16 +24,16 @@ from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions.forms import Move, MoveSession, Reason, Recuse
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import Page, handle_form
 from micro_projects.web.forms import Form, said_wrong
-from micro_projects.web.optimistic_lock import mark
+from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/sessions/<code>/chair")
@@ -45,8 +45,8 @@ def chair(code: str) -> Any:
 
 def chair_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
     session, place = queries.session_and_place(code)
-    require(may(me(), "session.chair", place.id, place.path), NOT_ALLOWED)
-    hall = halls.hall(session)
+    require(may(get_actor(), "session.chair", place.id, place.path), NOT_ALLOWED)
+    hall = halls.load_session_state(session)
     return render_template(
         "deliberation/council/live/chair.html",
         session=session,
@@ -54,8 +54,8 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         hall=hall,
         **live_watch.shown_of(code),
         count=hall.count(),
-        shown=wording.shown,
-        mark_of=mark,
+        shown=wording.format_stored_message,
+        mark_of=hash_version,
         takes_topics=committee_limits.takes_topics(session),
         move=move or Move(None),
         extra=extra,
@@ -75,8 +75,8 @@ def seat(code: str) -> Any:
 
 def seat_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
     session, place = queries.session_and_place(code)
-    hall = halls.hall(session)
-    require(me().id in hall.names, refusals.NO_SUCH_MEMBER)
+    hall = halls.load_session_state(session)
+    require(get_actor().id in hall.names, refusals.NO_SUCH_MEMBER)
     return render_template(
         "deliberation/council/live/seat.html",
         session=session,
@@ -84,11 +84,11 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
         hall=hall,
         **live_watch.shown_of(code),
         count=hall.count(),
-        shown=wording.shown,
-        mark_of=mark,
+        shown=wording.format_stored_message,
+        mark_of=hash_version,
         takes_topics=committee_limits.takes_topics(session),
-        own=me().id,
-        excused=me().id in hall.excused,
+        own=get_actor().id,
+        excused=get_actor().id in hall.excused,
         move=move or Move(None),
         extra=extra,
         rules=rules,
@@ -98,7 +98,7 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
 def again(code: str, own: bool, form: Form) -> Page:
     """The page of a small form that was refused: what is wrong with it stands at the top."""
     page = seat_page if own else chair_page
-    return lambda refused: page(code, extra=lines(refused) or said_wrong(form))
+    return lambda refused: page(code, extra=format_refusal_lines(refused) or said_wrong(form))
 
 
 def back(code: str, own: bool) -> Any:
@@ -143,9 +143,9 @@ def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int
 def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
     """The members ticked; oneself, a member, where the form offers nobody to pick. And whether it is oneself."""
     people = ticked()
-    own = "picks" not in request.form and me().holds(frozenset({"council_member"}), session.path)
+    own = "picks" not in request.form and get_actor().holds(frozenset({"council_member"}), session.path)
     require(people or own, refusals.NOBODY_CHOSEN)
-    return people or [me().id], not people
+    return people or [get_actor().id], not people
 
 
 @bp.post("/sessions/<code>/begin")
@@ -153,8 +153,8 @@ def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
 def begin(code: str) -> Any:
     """Begin the check-in."""
     session = queries.session(code)
-    with act() as at:
-        actions.begin(me(), session, at)
+    with begin_write() as at:
+        actions.begin(get_actor(), session, at)
     return back(code, False)
 
 
@@ -164,13 +164,13 @@ def check_in(code: str) -> Any:
     """Members ticked by the chair, or oneself online."""
     session = queries.session(code)
     if request.form.get("channel") == "others":
-        with act() as at:
-            actions.check_in_others(me(), session, others(), at)
+        with begin_write() as at:
+            actions.check_in_others(get_actor(), session, others(), at)
         return back(code, False)
     people, own = ticked_or_me(session)
     channel = chosen("channel", rules.CHANNELS) if "channel" in request.form else "online"
-    with act() as at:
-        actions.check_in_all(me(), session, people, channel, at)
+    with begin_write() as at:
+        actions.check_in_all(get_actor(), session, people, channel, at)
     return back(code, own)
 
 
@@ -180,9 +180,9 @@ def leave(code: str) -> Any:
     """Members ticked by the chair, or oneself."""
     session = queries.session(code)
     people, own = ticked_or_me(session)
-    with act() as at, live.together(me(), session, at):
+    with begin_write() as at, live.together(get_actor(), session, at):
         for person in people:
-            actions.leave(me(), session, person, at)
+            actions.leave(get_actor(), session, person, at)
     return back(code, own)
 
 
@@ -192,13 +192,13 @@ def recuse(code: str) -> Any:
     """Stand aside from an item; the chair may record a member's word."""
     session, form = queries.session(code), Recuse()
     people, own = ticked_or_me(session)
-    item = queries.item(session.id, found(whole(form.item.data or ""), refusals.WRONG_CHOICE))
+    item = queries.item(session.id, require_found(parse_integer(form.item.data or ""), refusals.WRONG_CHOICE))
 
     def do(at: datetime) -> None:
         for person in people:
-            recusal_actions.recuse(me(), session, item, person, form.reason.data or "", at)
+            recusal_actions.recuse(get_actor(), session, item, person, form.reason.data or "", at)
 
-    return handle_form(form, do, again(code, own, form), lambda _: back(code, own), within=act)
+    return handle_form(form, do, again(code, own, form), lambda _: back(code, own), within=begin_write)
 
 
 @bp.post("/sessions/<code>/open")
@@ -206,8 +206,8 @@ def recuse(code: str) -> Any:
 def open_session(code: str) -> Any:
     """Open it; refused below quorum."""
     session = queries.session(code)
-    with act() as at:
-        actions.open_session(me(), session, at)
+    with begin_write() as at:
+        actions.open_session(get_actor(), session, at)
     return back(code, False)
 
 
@@ -217,8 +217,8 @@ def open_item(code: str, number: int) -> Any:
     """Begin an item."""
     session = queries.session(code)
     item = queries.item(session.id, number)
-    with act() as at:
-        motion_actions.open_item(me(), session, item, at)
+    with begin_write() as at:
+        motion_actions.open_item(get_actor(), session, item, at)
     return back(code, False)
 
 
@@ -228,8 +228,8 @@ def put_off(code: str, number: int) -> Any:
     """Leave an item for the next session."""
     session = queries.session(code)
     item = queries.item(session.id, number)
-    with act() as at:
-        actions.put_off(me(), session, item, at)
+    with begin_write() as at:
+        actions.put_off(get_actor(), session, item, at)
     return back(code, False)
 
 
@@ -238,8 +238,8 @@ def put_off(code: str, number: int) -> Any:
 def close(code: str) -> Any:
     """Close it; its minutes are drafted."""
     session = queries.session(code)
-    with act() as at:
-        actions.close(me(), session, at)
+    with begin_write() as at:
+        actions.close(get_actor(), session, at)
     return redirect(url_for("council.minutes", code=code), 303)
 
 
@@ -248,8 +248,8 @@ def close(code: str) -> Any:
 def adjourn(code: str) -> Any:
     """Too few are here."""
     session = queries.session(code)
-    with act() as at:
-        actions.adjourn(me(), session, at)
+    with begin_write() as at:
+        actions.adjourn(get_actor(), session, at)
     return redirect(url_for("council.session", code=code), 303)
 
 
@@ -261,9 +261,9 @@ def move_session(code: str) -> Any:
     return handle_form(
         form,
         lambda at: moving.move(
-            me(), session, form.when(), form.venue.data, form.online.data or "", form.reason.data, at
+            get_actor(), session, form.when(), form.venue.data, form.online.data or "", form.reason.data, at
         ),
-        lambda refused: session_page(code, moving=form, extra=lines(refused)),
+        lambda refused: session_page(code, moving=form, extra=format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )
@@ -276,8 +276,8 @@ def cancel(code: str) -> Any:
     session, form = queries.session(code), Reason()
     return handle_form(
         form,
-        lambda at: convening_actions.cancel(me(), session, form.reason.data, at),
-        lambda refused: session_page(code, cancel=form, extra=lines(refused)),
+        lambda at: convening_actions.cancel(get_actor(), session, form.reason.data, at),
+        lambda refused: session_page(code, cancel=form, extra=format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )

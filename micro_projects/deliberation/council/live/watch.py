@@ -25,7 +25,7 @@ from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.refusals import NO_SESSION
 from micro_projects.deliberation.council.sessions import rules, wording
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
@@ -69,7 +69,7 @@ class Seen:
             template = current_app.jinja_env.get_template(VIEWS[view])
             self.drawn[key] = template.render(
                 seen=self.state,
-                shown=wording.shown,
+                shown=wording.format_stored_message,
                 rules=rules,
                 lang=language(),
                 **INSTANTS,
@@ -142,7 +142,7 @@ def read(code: str) -> tuple[int, str]:
         .join(SubjectRow, SubjectRow.id == SessionLive.session_id)
         .where(SubjectRow.kind == "session", SubjectRow.code == code)
     )
-    row = found(db.session.execute(query).first(), NO_SESSION)
+    row = require_found(db.session.execute(query).first(), NO_SESSION)
     return row[0], row[1]
 
 

@@ -22,7 +22,7 @@ from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.wording import chinese, without_chair
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
@@ -31,10 +31,10 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import rounded_up
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 LOT_PURPOSE = "signers"
 DICE = "会场当众掷六次骰子，依次记下点数"  # zh only
@@ -68,7 +68,7 @@ class StoodMotion:
 
 def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     """The program drafts the minutes when a session that was opened has ended; those who came are told."""
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, hall))]
     minutes = Minutes(
         session_id=session.id,
@@ -82,10 +82,10 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
-    journal.move(session, rules.SESSION, "draft", by=by, at=now)
+    journal.apply_transition(session, rules.SESSION, "draft", by=by, at=now)
     people = [*hall.came, session.chair_id]
-    told = say(notifications.DRAFTED, session=session.code, until=minutes.due_at)
-    inbox.send(people, told, f"/sessions/{session.code}/minutes", now)
+    told = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
+    inbox.send_notification(people, told, f"/sessions/{session.code}/minutes", now)
     if len(_drawable(hall, minutes)) <= rules.SIGNERS:
         _signers_are(session, minutes, _drawable(hall, minutes), now)
     return minutes
@@ -95,7 +95,7 @@ def _deadline(session: CouncilSession, now: datetime) -> datetime:
     return places.due_after(now, session.minutes_days)
 
 
-def _drawable(hall: halls.Hall, minutes: Minutes) -> list[int]:
+def _drawable(hall: halls.SessionState, minutes: Minutes) -> list[int]:
     """Attendees other than the chair; in the second round, without those who let the first deadline pass."""
     there = hall.there - {hall.session.chair_id}
     came = [p for p in hall.came if p in there]
@@ -110,7 +110,7 @@ def name_lot(by: Actor, session: CouncilSession, source: str, due_at: datetime |
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted" and minutes.lot_id is None, refusals.LOT_NAMED)
     require(due_at is None or due_at > now, refusals.NUMBER_PAST)
-    people = _drawable(halls.hall(session), minutes)
+    people = _drawable(halls.load_session_state(session), minutes)
     require(len(people) > rules.SIGNERS, refusals.LOT_NAMED)
     return _prepare(by, session, minutes, people, source or DICE, due_at or rounded_up(now + SOON), now)
 
@@ -137,7 +137,7 @@ def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime)
     """Enter the number; the second, equal entry by somebody else draws. True when drawn."""
     permit(by, "minutes.enter_number", session.place_id, session.path)
     minutes = minutes_of(session)
-    lot = found(db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT)
+    lot = require_found(db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT)
     return lots.enter_number(by, lot, number, now)
 
 
@@ -152,8 +152,8 @@ def signers_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime)
 def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int], now: datetime) -> None:
     for person in people:
         _add_signer(minutes, person, "member")
-    told = say(notifications.SIGN, session=session.code, until=minutes.due_at)
-    inbox.send(people, told, f"/sessions/{session.code}/minutes", now)
+    told = build_message(notifications.SIGN, session=session.code, until=minutes.due_at)
+    inbox.send_notification(people, told, f"/sessions/{session.code}/minutes", now)
 
 
 def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
@@ -163,7 +163,7 @@ def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
 
 def minutes_of(session: CouncilSession) -> Minutes:
     """The minutes of a session; refused while there are none."""
-    return found(queries.minutes(session.id), refusals.NO_SESSION)
+    return require_found(queries.minutes(session.id), refusals.NO_SESSION)
 
 
 def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: datetime) -> Suggestion:
@@ -190,7 +190,9 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
     )
     db.session.add(suggestion)
     db.session.flush()
-    journal.write(by, "minutes.suggest", session.ref, now, number=suggestion.number, paragraph=paragraph)
+    journal.write_audit_entry(
+        by, "minutes.suggest", session.ref, now, number=suggestion.number, paragraph=paragraph
+    )
     return suggestion
 
 
@@ -206,13 +208,15 @@ def decide_suggestion(
     permit(by, "minutes.decide_suggestion", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
     row = next((s.row for s in queries.suggestions(session.id) if s.row.number == number), None)
-    suggestion = found(row, refusals.NO_ITEM)
+    suggestion = require_found(row, refusals.NO_ITEM)
     require(suggestion.state == "open", refusals.ALREADY_DECIDED)
     require(accept or note, refusals.EMPTY_REASON)
     suggestion.state = "accepted" if accept else "rejected"
     suggestion.decided_by, suggestion.decided_at, suggestion.note = by.id, now, note
     db.session.flush()
-    journal.write(by, "minutes.decide_suggestion", session.ref, now, number=number, accepted=accept)
+    journal.write_audit_entry(
+        by, "minutes.decide_suggestion", session.ref, now, number=number, accepted=accept
+    )
 
 
 def drafts_of(minutes: Minutes) -> list[str]:
@@ -252,7 +256,7 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     require(all(line.text_hash != text_hash for line in own), refusals.ALREADY_SIGNED)
     db.session.add(Signature(session_id=session.id, person_id=by.id, text_hash=text_hash, at=now))
     db.session.flush()
-    journal.write(by, "minutes.sign", session.ref, now, text=text_hash.hex())
+    journal.write_audit_entry(by, "minutes.sign", session.ref, now, text=text_hash.hex())
     return _stand_if_signed(by, session, minutes, text_hash, "sign", now)
 
 
@@ -264,7 +268,7 @@ def _stand_if_signed(
     drawn, missing = sum(s.part == "member" for s in lines), [s for s in lines if s.text_hash != text_hash]
     if any(s.part == "member" for s in missing):
         return False
-    if drawn < rules.SIGNERS and drawn < len(_drawable(halls.hall(session), minutes)):
+    if drawn < rules.SIGNERS and drawn < len(_drawable(halls.load_session_state(session), minutes)):
         return False
     for chair in missing:
         if not drawn or may(actor(chair.person_id, now), "minutes.sign", session.place_id, session.path):
@@ -291,22 +295,22 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
-    people = _drawable(halls.hall(session), minutes)
+    people = _drawable(halls.load_session_state(session), minutes)
     if len(people) <= rules.SIGNERS:
         _signers_are(session, minutes, people, now)
     else:
         # the number that the first lot named is known by now
         _prepare(by, session, minutes, people, DICE, places.due_after(now, 1), now)
-    journal.write(by, "minutes.redraw", session.ref, now)
+    journal.write_audit_entry(by, "minutes.redraw", session.ref, now)
 
 
 def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
     """The minutes stand: disclosed in full, and those who wait for them (D2) are told."""
     minutes.stood_at = now
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     decided = _stood_motions(hall)
     corrections = queries.suggestions(session.id)
-    journal.move(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
+    journal.apply_transition(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
     counts = {
         "session": session.code,
         "decided": len(decided),
@@ -316,7 +320,7 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
     disclose_about(
         session,
         "session.minutes",
-        say(words, **counts),
+        build_message(words, **counts),
         at=now,
         facts={
             "corrections": [_correction_facts(c) for c in corrections],
@@ -326,16 +330,16 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         },
         attachments={"minutes": ("text/plain", text_of(minutes, corrections).encode())},
     )
-    inbox.send(
+    inbox.send_notification(
         hall.came,
-        say(notifications.MINUTES_STOOD, session=session.code),
+        build_message(notifications.MINUTES_STOOD, session=session.code),
         f"/sessions/{session.code}/minutes",
         now,
     )
     calls.emit("minutes_stood", "session", session, decided, by, now)
 
 
-def _stood_motions(hall: halls.Hall) -> list[StoodMotion]:
+def _stood_motions(hall: halls.SessionState) -> list[StoodMotion]:
     return [
         StoodMotion(
             item.purpose,
@@ -352,10 +356,15 @@ def _stood_motions(hall: halls.Hall) -> list[StoodMotion]:
 
 def _correction_facts(correction: queries.Correction) -> dict[str, Any]:
     row = correction.row
-    return {"note": said(row.note), "paragraph": row.paragraph, "state": row.state, "text": said(row.text)}
+    return {
+        "note": mark_user_text(row.note),
+        "paragraph": row.paragraph,
+        "state": row.state,
+        "text": mark_user_text(row.text),
+    }
 
 
-def _motion_facts(hall: halls.Hall, item: Any, motion: Any, choice: str) -> dict[str, Any]:
+def _motion_facts(hall: halls.SessionState, item: Any, motion: Any, choice: str) -> dict[str, Any]:
     return {
         "abstain": motion.abstentions,
         "base": motion.base,

@@ -14,7 +14,7 @@ from micro_projects.deliberation.council.sessions.hall import choice_of
 from micro_projects.deliberation.council.sessions.models import Attendance
 from micro_projects.deliberation.council.sessions.wording import kept
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 Paragraph: TypeAlias = list[dict[str, Any]]
 """A list of kept sentences (`wording.kept`)."""
@@ -22,14 +22,14 @@ Paragraph: TypeAlias = list[dict[str, Any]]
 
 def correction(text: str, name: str) -> Sentence:
     """An accepted correction, below its paragraph."""
-    return say(words.CORRECTION, text=text, name=name)
+    return build_message(words.CORRECTION, text=text, name=name)
 
 
 def draft(record: Record) -> list[Paragraph]:
     """How it was held, who was there, who came and went, each item, how it ended."""
     told = [_how(record), _present(record), _on_the_way(record), *items(record)]
     if not record.hall.items:
-        told.append([say(words.NOTHING)])
+        told.append([build_message(words.NOTHING)])
     told.append(_ended(record))
     return [kept(*sentences) for sentences in told if sentences]
 
@@ -47,20 +47,23 @@ def _how(record: Record) -> list[Sentence]:
         "chair": record.chair,
     }
     how = Sentence(words.HELD[session.form], facts)
-    return [how, say(words.THIRD)] if session.third else [how]
+    return [how, build_message(words.THIRD)] if session.third else [how]
 
 
 def _present(record: Record) -> list[Sentence]:
     hall = record.hall
     opening = next(c for c in record.checks if c.occasion == "opening")
-    said = [say(words.QUORUM, base=opening.base, needed=opening.needed, present=opening.present)]
+    said = [build_message(words.QUORUM, base=opening.base, needed=opening.needed, present=opening.present)]
     first = _at_opening(record)
     for channel, text in words.CAME.items():
         said += _named(text, [hall.named[a.person_id] for a in first if a.channel == channel])
     there = hall.there
     said += _named(words.ABSENT, [m.name for m in hall.members if m.person_id not in there])
     observers = record.observers
-    return [*said, say(words.OBSERVERS, count=observers) if observers else say(words.NO_OBSERVERS)]
+    return [
+        *said,
+        build_message(words.OBSERVERS, count=observers) if observers else build_message(words.NO_OBSERVERS),
+    ]
 
 
 def _at_opening(record: Record) -> list[Attendance]:
@@ -90,12 +93,12 @@ def _on_the_way(record: Record) -> list[Sentence]:
     events: list[tuple[datetime, int, Sentence]] = []
     for (time, text), group in groupby(moves, key=lambda m: (_clock(m[0]), m[1])):
         people = list(group)
-        events.append((people[-1][0], 0, say(text, time=time, names=listed(m[2] for m in people))))
+        events.append((people[-1][0], 0, build_message(text, time=time, names=listed(m[2] for m in people))))
     for change in record.quorum:
         facts: dict[str, Any] = {"time": _clock(change.at), "present": change.present}
         if not change.met:
             facts["needed"] = change.needed
-        events.append((change.at, 1, say(words.BACK if change.met else words.LOST, **facts)))
+        events.append((change.at, 1, build_message(words.BACK if change.met else words.LOST, **facts)))
     return [sentence for _, _, sentence in sorted(events, key=lambda event: event[:2])]
 
 
@@ -110,7 +113,7 @@ def _clock(at: datetime) -> str:
 
 
 def _named(text: str, names: Sequence[str]) -> list[Sentence]:
-    return [say(text, count=len(names), names=listed(names))] if names else []
+    return [build_message(text, count=len(names), names=listed(names))] if names else []
 
 
 def listed(names: Iterable[str]) -> dict[str, list[str]]:
@@ -124,17 +127,17 @@ def _ended(record: Record) -> list[Sentence]:
     said = []
     if hall.items:
         carried = sum(choice_of(motion) == "carry" for _, motion, _ in decided)
-        said.append(say(words.DECIDED, decided=len(decided), carried=carried))
+        said.append(build_message(words.DECIDED, decided=len(decided), carried=carried))
     later = [str(i.number) for i in hall.items if i.state == "put_off"]
     if later:
-        said.append(say(words.NEXT_TIME, items=listed(later)))
+        said.append(build_message(words.NEXT_TIME, items=listed(later)))
     ends = [c for c in record.checks if c.occasion == "closing"]
     if ends:
         last = ends[-1]
         short = last.present < last.needed
         if short and session.quorum_lost_at is not None and record.quorum and not record.quorum[-1].met:
             waited = (last.at - record.quorum[-1].at).total_seconds() // 60
-            said += [say(words.WAITED, minutes=int(waited))] if waited >= 1 else []
+            said += [build_message(words.WAITED, minutes=int(waited))] if waited >= 1 else []
         text = words.SHORT if short else words.CLOSED
-        said.append(say(text, base=last.base, needed=last.needed, present=last.present))
-    return [*said, say(words.REPORTED)] if session.form == "committee" else said
+        said.append(build_message(text, base=last.base, needed=last.needed, present=last.present))
+    return [*said, build_message(words.REPORTED)] if session.form == "committee" else said

@@ -10,10 +10,10 @@ from typing import Any
 from micro_projects.deliberation.council.minutes import drafting_words as words
 from micro_projects.deliberation.council.minutes.drafting_record import Record
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, Motion
 from micro_projects.deliberation.council.speaking.models import Speech
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def items(record: Record) -> Iterator[list[Sentence]]:
@@ -28,10 +28,10 @@ def items(record: Record) -> Iterator[list[Sentence]]:
         for motion in (m for m in motions if m.kind != "recuse"):
             yield _motion(record.hall, item, motion)
         if item.state == "put_off":
-            yield [say(_why_put_off(record.hall, item, motions, talked))]
+            yield [build_message(_why_put_off(record.hall, item, motions, talked))]
 
 
-def _why_put_off(hall: Hall, item: AgendaItem, motions: list[Motion], talked: list[Sentence]) -> str:
+def _why_put_off(hall: SessionState, item: AgendaItem, motions: list[Motion], talked: list[Sentence]) -> str:
     if hall.overtaken(item):
         return words.OVERTAKEN
     if any(m.state == "lapsed" and m.reason == rules.REPLACED for m in motions):
@@ -48,22 +48,22 @@ def _quoted(msgid: str, facts: str) -> dict[str, Any]:
 
 
 def _head(record: Record, item: AgendaItem) -> list[Sentence]:
-    said = [say(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
+    said = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
     if item.paper_hash is not None and record.hall.motions_on(item):
-        said.append(say(words.PAPERS))
+        said.append(build_message(words.PAPERS))
     for stood in record.hall.recusals.get(item.id, ()):
         if stood.source == "declared":
             how = words.NOTED if (item.number, stood.person_id) in record.noted else words.DECLARED
-            said.append(say(how, name=stood.name, reason=_unstopped(stood.reason)))
+            said.append(build_message(how, name=stood.name, reason=_unstopped(stood.reason)))
         elif stood.source == "found":
-            said.append(say(words.FOUND[stood.reason], name=stood.name))
+            said.append(build_message(words.FOUND[stood.reason], name=stood.name))
     told = set()
     for challenge in (c for c in record.challenges if c.item_id == item.id):
         if challenge.person_id not in told:
             name = record.hall.named.get(challenge.person_id, challenge.name)
-            said.append(say(words.CHALLENGED, name=name))
+            said.append(build_message(words.CHALLENGED, name=name))
             if challenge.state == "moot" and challenge.person_id in record.hall.recused(item):
-                said.append(say(words.MOOT, name=name))
+                said.append(build_message(words.MOOT, name=name))
             told.add(challenge.person_id)
     return said
 
@@ -88,7 +88,7 @@ def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
         if usual:
             names = list(dict.fromkeys(_name(record.hall, s) for s in speeches))
             text = words.SPOKE if len(names) == 1 else words.SPOKE_IN_TURN
-            said.append(say(text, names={"names": names}))
+            said.append(build_message(text, names={"names": names}))
         else:
             said += [sentence for s in speeches for sentence in _unusual(record.hall, s)]
     return said
@@ -98,47 +98,47 @@ def _in_turn(speech: Speech) -> bool:
     return speech.kind == "speech" and not speech.out_of_order_reason and not speech.said
 
 
-def _unusual(hall: Hall, speech: Speech) -> Iterator[Sentence]:
+def _unusual(hall: SessionState, speech: Speech) -> Iterator[Sentence]:
     name = _name(hall, speech)
     if speech.out_of_order_reason:
-        yield say(words.OUT_OF_ORDER, name=name, reason=_unstopped(speech.out_of_order_reason))
+        yield build_message(words.OUT_OF_ORDER, name=name, reason=_unstopped(speech.out_of_order_reason))
     if speech.said:
-        yield say(words.SAID, name=name, said=_unstopped(speech.said))
+        yield build_message(words.SAID, name=name, said=_unstopped(speech.said))
     if speech.kind == "point_of_order":
-        yield say(words.POINT_OF_ORDER, name=name)
+        yield build_message(words.POINT_OF_ORDER, name=name)
         facts = {"reason": _unstopped(speech.ruling_reason)} if speech.ruling else {}
-        yield say(words.RULED[speech.ruling], name=name, **facts)
+        yield build_message(words.RULED[speech.ruling], name=name, **facts)
 
 
-def _name(hall: Hall, speech: Speech) -> str:
+def _name(hall: SessionState, speech: Speech) -> str:
     return hall.named.get(speech.person_id, "")
 
 
-def _motion(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _motion(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
     said = [_opener(hall, item, motion)]
     if motion.seconded_by is not None and not motion.part and not _replaces(hall, item, motion):
-        said.append(say(words.SECONDED, seconder=hall.named.get(motion.seconded_by, "")))
+        said.append(build_message(words.SECONDED, seconder=hall.named.get(motion.seconded_by, "")))
     if motion.state in ("carried", "lost"):
         said += _vote(hall, item, motion)
     elif motion.state in words.RESULT:
-        said.append(say(words.RESULT[motion.state]))
+        said.append(build_message(words.RESULT[motion.state]))
     return said
 
 
-def _opener(hall: Hall, item: AgendaItem, motion: Motion) -> Sentence:
+def _opener(hall: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
     text = _quoted(motion.text, motion.text_facts)
     if motion.kind == "recuse":
-        return say(words.PUT_RECUSAL, text=text)
+        return build_message(words.PUT_RECUSAL, text=text)
     if _replaces(hall, item, motion):
-        return say(words.AS_AMENDED, text=text)
+        return build_message(words.AS_AMENDED, text=text)
     if motion.part:
-        return say(words.PART, part=motion.part, text=text)
+        return build_message(words.PART, part=motion.part, text=text)
     if motion.moved_by is None:
-        return say(words.PUT, text=text)
-    return say(words.MOVED[motion.kind], mover=hall.named.get(motion.moved_by, ""), text=text)
+        return build_message(words.PUT, text=text)
+    return build_message(words.MOVED[motion.kind], mover=hall.named.get(motion.moved_by, ""), text=text)
 
 
-def _replaces(hall: Hall, item: AgendaItem, motion: Motion) -> bool:
+def _replaces(hall: SessionState, item: AgendaItem, motion: Motion) -> bool:
     """Whether a motion is one that a carried amendment has changed."""
     return motion.kind == "main" and any(
         other.kind == "amendment"
@@ -149,7 +149,7 @@ def _replaces(hall: Hall, item: AgendaItem, motion: Motion) -> bool:
     )
 
 
-def _vote(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _vote(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
     counts: Mapping[str, Any] = {
         "base": motion.base,
         "quorum": motion.quorum,
@@ -158,26 +158,26 @@ def _vote(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
     }
     said = []
     if motion.secret_asked_by is not None:
-        said.append(say(words.SECRET_ASKED, name=hall.named.get(motion.secret_asked_by, "")))
+        said.append(build_message(words.SECRET_ASKED, name=hall.named.get(motion.secret_asked_by, "")))
     said += [
-        say(words.CALLED[motion.form], **counts),
-        say(words.COUNTED, yes=motion.ayes, no=motion.noes, abstain=motion.abstentions),
+        build_message(words.CALLED[motion.form], **counts),
+        build_message(words.COUNTED, yes=motion.ayes, no=motion.noes, abstain=motion.abstentions),
     ]
     if motion.form == "secret":
         left = (motion.entitled or 0) - sum(n or 0 for n in (motion.ayes, motion.noes, motion.abstentions))
-        said += [say(words.NOT_CAST, count=left)] if left else []
+        said += [build_message(words.NOT_CAST, count=left)] if left else []
     else:
         said += _by_name(hall, item, motion)
     tied = motion.state == "lost" and motion.ayes == motion.noes
-    return [*said, say(words.TIED if tied else words.RESULT[motion.state])]
+    return [*said, build_message(words.TIED if tied else words.RESULT[motion.state])]
 
 
-def _by_name(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _by_name(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
     votes, said = hall.votes.get(motion.id, []), []
     for choice in rules.VOTES:
         names = [v.name for v in votes if v.choice == choice]
         if names:
-            said.append(say(words.BY_NAME[choice], names={"names": names}))
+            said.append(build_message(words.BY_NAME[choice], names={"names": names}))
     aside = hall.recusals.get(item.id, ())  # also those who are members no more
     out = {v.person_id for v in votes} | {one.person_id for one in aside} | {motion.target_id}
     at = motion.declared_at
@@ -188,4 +188,4 @@ def _by_name(hall: Hall, item: AgendaItem, motion: Motion) -> list[Sentence]:
         if a.came_at <= at and (a.left_at is None or a.left_at > at)
         if a.person_id not in out and a.person_id in hall.named
     ]
-    return [*said, say(words.SILENT[motion.form], names={"names": silent})] if silent else said
+    return [*said, build_message(words.SILENT[motion.form], names={"names": silent})] if silent else said

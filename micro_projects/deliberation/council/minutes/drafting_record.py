@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.recusals import queries as recusal_quer
 from micro_projects.deliberation.council.recusals.queries import OpenChallenge
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import CouncilSession, QuorumCheck
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking.models import Speech
@@ -39,7 +39,7 @@ class QuorumChange(NamedTuple):
 class Record:
     """One session, as its minutes tell it."""
 
-    hall: Hall
+    hall: SessionState
     place: str
     chair: str
     checks: Sequence[QuorumCheck]
@@ -52,11 +52,11 @@ class Record:
     """How many had a seat as observers; who they were stays at the door."""
 
 
-def read(session: CouncilSession, hall: halls.Hall | None = None) -> Record:
+def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Record:
     """Everything about a session; its `hall`, where that was just read."""
     places = observer_queries.observers(session)
     return Record(
-        hall=hall or halls.hall(session),
+        hall=hall or halls.load_session_state(session),
         place=db.session.get_one(Place, session.place_id).name,
         chair=queries.name(session.chair_id),
         checks=queries.checks(session.id),

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 
@@ -81,10 +81,10 @@ class Suggestion(Base):
     by_name: Mapped[str] = mapped_column(server_default="")
     """As it was then: it is part of what is signed. Empty where an older version wrote the row during an upgrade."""
     text_told: Mapped[str] = column_property(
-        telling.told(text, "session", session_id, "session.minutes", "said")
+        telling.redact_column(text, "session", session_id, "session.minutes", "said")
     )
     note_told: Mapped[str] = column_property(
-        telling.told(note, "session", session_id, "session.minutes", "said")
+        telling.redact_column(note, "session", session_id, "session.minutes", "said")
     )
 
 
@@ -92,13 +92,13 @@ for table in ("minutes", "minutes_suggestion"):
     never_deleted(table)
 append_only("minutes_signer")
 append_only("minutes_signature")
-guard(
+add_check_trigger(
     "minutes_fixed",
     "minutes",
     when="UPDATE",
     sqlite_if="NEW.paragraphs <> OLD.paragraphs OR OLD.stood_at IS NOT NULL OR NEW.round < OLD.round",
 )
-guard(
+add_check_trigger(
     "minutes_suggestion_fixed",
     "minutes_suggestion",
     when="UPDATE",

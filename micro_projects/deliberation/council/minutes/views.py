@@ -16,13 +16,13 @@ from micro_projects.deliberation.council.sessions import queries, wording
 from micro_projects.deliberation.council.sessions.forms import DecideSuggestion, NameLot, Number, Suggest
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import said_wrong
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import adding
+from micro_projects.web.transactions import begin_create
 
 
 @bp.get("/sessions/<code>/minutes")
@@ -35,11 +35,11 @@ def minutes(code: str) -> Any:
 def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     session, place = queries.session_and_place(code)
     rows = minutes_actions.minutes_of(session)
-    who = me_or_none()
+    who = get_actor_or_none()
     lines = member_queries.signers(session, rows.round)
     corrections = queries.suggestions(session.id)
     text_hash = minutes_actions.hash_of(minutes_actions.text_of(rows, corrections))
-    shows(_accepted(corrections))
+    record_version(_accepted(corrections))
     drafted = session.state == "minutes_drafted"
     drafts, rows_of = minutes_actions.drafts_of(rows), [c.row for c in corrections]
     current = [
@@ -107,8 +107,8 @@ def name_lot(code: str) -> Any:
     session, form = queries.session(code), NameLot()
     return handle_form(
         form,
-        lambda at: minutes_actions.name_lot(me(), session, form.source.data or "", form.when(), at),
-        lambda refused: _page(code, lines(refused), name_lot=form),
+        lambda at: minutes_actions.name_lot(get_actor(), session, form.source.data or "", form.when(), at),
+        lambda refused: _page(code, format_refusal_lines(refused), name_lot=form),
         lambda _: _done(code),
     )
 
@@ -120,8 +120,8 @@ def enter_number(code: str) -> Any:
     session, form = queries.session(code), Number()
     return handle_form(
         form,
-        lambda at: minutes_actions.enter_number(me(), session, form.number.data, at),
-        lambda refused: _page(code, lines(refused), number=form),
+        lambda at: minutes_actions.enter_number(get_actor(), session, form.number.data, at),
+        lambda refused: _page(code, format_refusal_lines(refused), number=form),
         lambda _: _done(code),
     )
 
@@ -133,10 +133,10 @@ def suggest(code: str) -> Any:
     session, form = queries.session(code), Suggest()
     return handle_form(
         form,
-        lambda at: minutes_actions.suggest(me(), session, form.paragraph.data, form.text.data, at),
-        lambda refused: _page(code, lines(refused), suggest=form),
+        lambda at: minutes_actions.suggest(get_actor(), session, form.paragraph.data, form.text.data, at),
+        lambda refused: _page(code, format_refusal_lines(refused), suggest=form),
         lambda _: _done(code),
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -150,9 +150,9 @@ def decide_suggestion(code: str, number: int) -> Any:
     return handle_form(
         form,
         lambda at: minutes_actions.decide_suggestion(
-            me(), session, number, choice == "accept", form.note.data or "", at
+            get_actor(), session, number, choice == "accept", form.note.data or "", at
         ),
-        lambda refused: _page(code, lines(refused) or said_wrong(form), decide=form),
+        lambda refused: _page(code, format_refusal_lines(refused) or said_wrong(form), decide=form),
         lambda _: _done(code),
     )
 
@@ -165,8 +165,12 @@ def sign(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(_accepted(queries.suggestions(session.id)))
-        minutes_actions.sign(me(), session, at)
+        minutes_actions.sign(get_actor(), session, at)
 
     return handle_form(
-        None, do, lambda refused: _page(code, lines(refused)), lambda _: _done(code), within=publish
+        None,
+        do,
+        lambda refused: _page(code, format_refusal_lines(refused)),
+        lambda _: _done(code),
+        within=publish,
     )

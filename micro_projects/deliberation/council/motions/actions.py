@@ -17,16 +17,16 @@ from micro_projects.deliberation.council.recusals import queries as recusal_quer
 from micro_projects.deliberation.council.recusals.queries import OpenChallenge
 from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.wording import facts_of
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import AgendaDue, Sentence, fill, say
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message, format_message
 
 DEFER = N_("本件顺延到下次会议再议。")
 REFER = N_("本件不作为提案表决，转为诉求交有关单位办理。")
@@ -46,27 +46,32 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     """Begin an item: its papers must be those the members got; the program puts its motion (P8)."""
     permit(by, "item.open", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(hall.current is None, refusals.OTHER_ITEM_OPEN)
     require(papers_fresh(item, session.place_id, now), refusals.NOT_DUE_ANY_MORE)
-    journal.move(item, rules.ITEM, "open", by=by, at=now, session=session.code)
+    journal.apply_transition(item, rules.ITEM, "open", by=by, at=now, session=session.code)
     recusal_actions.find_recusals(session, item, now)
     for challenge in recusal_queries.open_challenges(item.id):
         put_recusal(by, session, hall, item, challenge, now)
     if item.purpose != rules.FREE:
         motion = new_motion(session, hall, item, "main", item.text, item.text_facts, now)
-        journal.move(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
+        journal.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
 def put_recusal(
-    by: Actor, session: CouncilSession, hall: Hall, item: AgendaItem, challenge: OpenChallenge, now: datetime
+    by: Actor,
+    session: CouncilSession,
+    hall: SessionState,
+    item: AgendaItem,
+    challenge: OpenChallenge,
+    now: datetime,
 ) -> None:
     """The program puts it to the vote whether a challenged member stands aside, before all else on the item."""
-    text = say(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
+    text = build_message(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
     motion = new_motion(
         session, hall, item, "recuse", text.msgid, facts_of(text), now, target_id=challenge.person_id
     )
-    journal.move(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
+    journal.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
 def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
@@ -127,28 +132,30 @@ def move_motion(
     else:
         require(kind in rules.PROCEDURAL.get(item.purpose, ()), refusals.NOT_THIS_KIND)
         require(hall.voting is None, refusals.VOTE_RUNNING)
-    sentence = {"defer": say(DEFER), "refer": say(REFER), "table": say(TABLE)}.get(
-        kind, say(AS_TYPED, text=text)
-    )
+    sentence = {
+        "defer": build_message(DEFER),
+        "refer": build_message(REFER),
+        "table": build_message(TABLE),
+    }.get(kind, build_message(AS_TYPED, text=text))
     require(text or sentence.msgid != AS_TYPED, refusals.EMPTY_TEXT)
     facts = facts_of(sentence)
     motion = new_motion(
         session, hall, item, kind, sentence.msgid, facts, now, mover_id=mover, amends_id=amended
     )
-    journal.write(
+    journal.write_audit_entry(
         by, "motion.move", session.ref, now, motion=motion.number, item=item.number, kind=kind, mover=mover
     )
     return motion
 
 
-def _to_amend(hall: Hall, item: AgendaItem, number: int | None) -> int:
+def _to_amend(hall: SessionState, item: AgendaItem, number: int | None) -> int:
     """The motion an amendment changes: a seconded main one; never an amendment, never what the program put."""
     require(item.purpose == rules.FREE, refusals.NO_AMENDMENT)
     chosen = hall.main_motion(item)
     if number is not None:
         chosen = next((m for m in hall.pending(item) if m.number == number), None)
     require(chosen is None or chosen.kind != "amendment", vote_refusals.NO_SECOND_AMENDMENT)
-    chosen = found(chosen, refusals.NO_MAIN)
+    chosen = require_found(chosen, refusals.NO_MAIN)
     require(chosen.kind == "main" and chosen.state == "seconded", refusals.NO_MAIN)
     return chosen.id
 
@@ -159,15 +166,22 @@ def move_new_item(
 ) -> AgendaItem:
     """A member puts a matter of their own on the agenda of the running session, at its end."""
     permit(by, "motion.move", session.place_id, session.path)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     mover = _word_of(by, hall, mover_id)
     require(session.state == "open", refusals.NOT_OPEN)
     require(text, refusals.EMPTY_TEXT)
     item = actions.add_free_item(session, text, now)
     motion = new_motion(
-        session, hall, item, "main", AS_TYPED, facts_of(say(AS_TYPED, text=text)), now, mover_id=mover
+        session,
+        hall,
+        item,
+        "main",
+        AS_TYPED,
+        facts_of(build_message(AS_TYPED, text=text)),
+        now,
+        mover_id=mover,
     )
-    journal.write(
+    journal.write_audit_entry(
         by, "motion.move", session.ref, now, motion=motion.number, item=item.number, kind="main", mover=mover
     )
     return item
@@ -175,7 +189,7 @@ def move_new_item(
 
 def new_motion(
     session: CouncilSession,
-    hall: Hall,
+    hall: SessionState,
     item: AgendaItem,
     kind: str,
     text: str,
@@ -189,7 +203,7 @@ def new_motion(
     part: str = "",
 ) -> Motion:
     """A row of a motion, its text frozen and hashed."""
-    zh = fill(text, json.loads(facts), "zh")
+    zh = format_message(text, json.loads(facts), "zh")
     motion = Motion(
         session_id=session.id,
         item_id=item.id,
@@ -216,16 +230,16 @@ def new_motion(
 
 def _speaking(
     by: Actor, session: CouncilSession, item: AgendaItem, on_behalf_of: int | None
-) -> tuple[Hall, int]:
+) -> tuple[SessionState, int]:
     """The hall, and the unrecused member present whose act this is."""
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     person = _word_of(by, hall, on_behalf_of)
     require(person not in hall.recused(item), refusals.RECUSED)
     return hall, person
 
 
-def _word_of(by: Actor, hall: Hall, on_behalf_of: int | None) -> int:
+def _word_of(by: Actor, hall: SessionState, on_behalf_of: int | None) -> int:
     """Oneself; or, for the moderator, a member in the room or on the phone."""
     person = by.id if on_behalf_of is None else on_behalf_of
     require(person in hall.here, refusals.NOT_HERE)
@@ -235,7 +249,7 @@ def _word_of(by: Actor, hall: Hall, on_behalf_of: int | None) -> int:
     return person
 
 
-def _movers_word(by: Actor, hall: Hall, motion: Motion) -> None:
+def _movers_word(by: Actor, hall: SessionState, motion: Motion) -> None:
     """The mover's own act, or the chair's on the word of a mover in the room or on the phone."""
     own = motion.moved_by == by.id
     require(own or (queries.chairs(by, hall.session) and motion.moved_by is not None), refusals.NOT_MOVER)
@@ -247,14 +261,14 @@ def reword(by: Actor, session: CouncilSession, motion: Motion, text: str, now: d
     """The mover, or the chair for them, mends the text of their own motion before anybody has seconded it."""
     permit(by, "motion.reword", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     _movers_word(by, hall, motion)
     require(motion.state == "moved" and motion.text == AS_TYPED, vote_refusals.SECONDED_MEANWHILE)
     require(text, refusals.EMPTY_TEXT)
-    motion.text_facts = facts_of(say(AS_TYPED, text=text))
+    motion.text_facts = facts_of(build_message(AS_TYPED, text=text))
     motion.text_hash = hashlib.sha256(halls.typed_text(motion).encode()).digest()
     db.session.flush()
-    journal.write(by, "motion.reword", session.ref, now, motion=motion.number)
+    journal.write_audit_entry(by, "motion.reword", session.ref, now, motion=motion.number)
 
 
 @in_session
@@ -267,7 +281,9 @@ def second(
     _, person = _speaking(by, session, item, seconder_id)
     require(motion.moved_by != person, refusals.SAME_PERSON)
     motion.seconded_by = person
-    journal.move(motion, rules.MOTION, "second", by=by, at=now, session=session.code, seconder=person)
+    journal.apply_transition(
+        motion, rules.MOTION, "second", by=by, at=now, session=session.code, seconder=person
+    )
 
 
 @in_session
@@ -277,11 +293,11 @@ def withdraw(
     """The mover takes a motion back before it is voted; amendments of it lapse. The chair stops no vote by that."""
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(motion.moved_by == _word_of(by, hall, mover_id), refusals.NOT_MOVER)
     watched = hall.voting is not None and hall.voting.amends_id == motion.id and hall.voting.form != "secret"
     require(not (watched and queries.chairs(by, session)), refusals.VOTE_RUNNING)
-    journal.move(motion, rules.MOTION, "withdraw", by=by, at=now, session=session.code)
+    journal.apply_transition(motion, rules.MOTION, "withdraw", by=by, at=now, session=session.code)
     lapse(by, [m for m in hall.pending(hall.item_of(motion)) if m.amends_id == motion.id], now)
 
 
@@ -289,7 +305,7 @@ def withdraw(
 def let_fall(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
     """The chair notes that nobody seconds a motion."""
     permit(by, "motion.let_fall", session.place_id, session.path)
-    journal.move(motion, rules.MOTION, "fall", by=by, at=now, session=session.code)
+    journal.apply_transition(motion, rules.MOTION, "fall", by=by, at=now, session=session.code)
 
 
 @in_session
@@ -299,14 +315,16 @@ def divide(
     """The mover divides their seconded motion, or the chair on the mover's word in the room; each part is voted."""
     permit(by, "motion.divide", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     _movers_word(by, hall, motion)
     item = hall.item_of(motion)
     typed = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
     amended = any(m.amends_id == motion.id for m in hall.pending(item))
     require(typed and not amended, vote_refusals.NOT_DIVISIBLE)
     require(vote_rules.divides(halls.typed_text(motion), parts), vote_refusals.WRONG_PARTS)
-    journal.move(motion, rules.MOTION, "split", by=by, at=now, session=session.code, parts=len(parts))
+    journal.apply_transition(
+        motion, rules.MOTION, "split", by=by, at=now, session=session.code, parts=len(parts)
+    )
     made = []
     for number, part in enumerate(parts, 1):
         one = new_motion(
@@ -315,13 +333,13 @@ def divide(
             item,
             "main",
             AS_TYPED,
-            facts_of(say(AS_TYPED, text=part.strip())),
+            facts_of(build_message(AS_TYPED, text=part.strip())),
             now,
             mover_id=motion.moved_by,
             seconder_id=motion.seconded_by,
             part=f"{motion.part}.{number}".lstrip("."),
         )
-        journal.move(one, rules.MOTION, "put", by=by, at=now, session=session.code)
+        journal.apply_transition(one, rules.MOTION, "put", by=by, at=now, session=session.code)
         made.append(one)
     return made
 
@@ -335,4 +353,4 @@ def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime
     require(motion.state in ("moved", "seconded"), refusals.TOO_LATE_FOR_SECRET)
     require(vote_rules.may_be_secret(motion.kind, item.purpose), vote_refusals.NOT_SECRET)
     motion.secret_asked_by = motion.secret_asked_by or by.id
-    journal.write(by, "motion.ask_secret", session.ref, now, motion=motion.number)
+    journal.write_audit_entry(by, "motion.ask_secret", session.ref, now, motion=motion.number)

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.extensions import Base
@@ -92,7 +92,7 @@ class RollPass(Base):
     at: Mapped[datetime]
 
 
-only_steps("motion", rules.MOTION)
+enforce_transitions("motion", rules.MOTION)
 never_deleted("motion")
 
 # Nobody votes but who is here, unrecused, not about themselves, while the vote of that form runs.
@@ -110,20 +110,24 @@ _CALLED = _MAY_NOT.format(form="m.form = 'roll_call'")
 _SECRETLY = _MAY_NOT.format(form="m.form = 'secret' AND a.channel <> 'phone'")
 _MOVED_AWAY = "NEW.motion_id <> OLD.motion_id OR NEW.person_id <> OLD.person_id"
 _IS_RUNNING = "EXISTS (SELECT 1 FROM motion m WHERE m.id = OLD.motion_id AND m.state = 'voting')"
-guard("council_vote_entitled", "council_vote", when="INSERT", sqlite_if=_BY_NAME)
-guard("council_vote_changed", "council_vote", when="UPDATE", sqlite_if=f"{_MOVED_AWAY} OR {_OPENLY}")
-guard("council_vote_kept", "council_vote", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
-guard("roll_pass_called", "roll_pass", when="INSERT", sqlite_if=_CALLED)
-guard("roll_pass_no_update", "roll_pass", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard("roll_pass_kept", "roll_pass", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
+add_check_trigger("council_vote_entitled", "council_vote", when="INSERT", sqlite_if=_BY_NAME)
+add_check_trigger(
+    "council_vote_changed", "council_vote", when="UPDATE", sqlite_if=f"{_MOVED_AWAY} OR {_OPENLY}"
+)
+add_check_trigger("council_vote_kept", "council_vote", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
+add_check_trigger("roll_pass_called", "roll_pass", when="INSERT", sqlite_if=_CALLED)
+add_check_trigger("roll_pass_no_update", "roll_pass", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("roll_pass_kept", "roll_pass", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
 # Of a secret vote: the register, and while it runs what was cast, sealed. By phone nobody votes unseen.
-guard("secret_mark_entitled", "secret_mark", when="INSERT", sqlite_if=_SECRETLY)
-guard("secret_mark_no_update", "secret_mark", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard("secret_mark_kept", "secret_mark", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
-guard("secret_sealed_cast", "secret_sealed", when="INSERT", sqlite_if=_SECRETLY)
-guard("secret_sealed_changed", "secret_sealed", when="UPDATE", sqlite_if=f"{_MOVED_AWAY} OR {_SECRETLY}")
-guard("secret_vote_no_update", "secret_vote", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
-guard(
+add_check_trigger("secret_mark_entitled", "secret_mark", when="INSERT", sqlite_if=_SECRETLY)
+add_check_trigger("secret_mark_no_update", "secret_mark", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("secret_mark_kept", "secret_mark", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
+add_check_trigger("secret_sealed_cast", "secret_sealed", when="INSERT", sqlite_if=_SECRETLY)
+add_check_trigger(
+    "secret_sealed_changed", "secret_sealed", when="UPDATE", sqlite_if=f"{_MOVED_AWAY} OR {_SECRETLY}"
+)
+add_check_trigger("secret_vote_no_update", "secret_vote", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger(
     "secret_ballot_opened",
     "secret_ballot",
     when="INSERT",
@@ -140,10 +144,10 @@ _HAS_VOTED = (
     "OR EXISTS (SELECT 1 FROM secret_mark k JOIN motion m ON m.id = k.motion_id "
     "WHERE k.person_id = NEW.person_id AND m.state = 'voting' AND {same})"
 )
-guard(
+add_check_trigger(
     "recusal_unvoted", "recusal", when="INSERT", sqlite_if=_HAS_VOTED.format(same="m.item_id = NEW.item_id")
 )
-guard(
+add_check_trigger(
     "attendance_unvoted",
     "attendance",
     when="UPDATE",
@@ -183,7 +187,7 @@ _WRONG_RESULT = (
     f"OR {_MARKS} <> (SELECT count(*) FROM secret_ballot b WHERE b.motion_id = NEW.id) "
     "OR EXISTS (SELECT 1 FROM secret_sealed s WHERE s.motion_id = NEW.id)))",
 )
-guard(
+add_check_trigger(
     "motion_counted",
     "motion",
     when="UPDATE",
@@ -191,7 +195,7 @@ guard(
     sqlite_if="NEW.state IN ('carried', 'lost') AND (" + " OR ".join(_WRONG_RESULT) + ")",
 )
 # Only a secret vote that too few have cast is called off, and what was cast has gone.
-guard(
+add_check_trigger(
     "motion_called_off",
     "motion",
     when="UPDATE",
@@ -202,7 +206,7 @@ guard(
     ),
 )
 # A vote that ended without a result leaves nothing sealed behind.
-guard(
+add_check_trigger(
     "motion_lapsed_unread",
     "motion",
     when="UPDATE",
@@ -213,7 +217,7 @@ guard(
     ),
 )
 _DECLARED = ("ayes", "noes", "abstentions", "entitled", "base", "quorum", "needed")
-guard(
+add_check_trigger(
     "motion_fixed",
     "motion",
     when="UPDATE",

@@ -15,13 +15,13 @@ from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.forms import Move, OfficeDecision
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.post("/sessions/<code>/items/<int:number>/motions")
@@ -36,13 +36,13 @@ def move(code: str, number: int) -> Any:
     if kind in ("main", "amendment") and not form.validate():
         return page(code, form), 422
     mover = people[0] if people else None
-    amends = whole(request.form.get("amends", ""))
+    amends = parse_integer(request.form.get("amends", ""))
     return handle_form(
         None,
         lambda at: motion_actions.move_motion(
-            me(), session, item, kind, form.text.data or "", at, mover_id=mover, amends=amends
+            get_actor(), session, item, kind, form.text.data or "", at, mover_id=mover, amends=amends
         ),
-        lambda refused: page(code, form, lines(refused)),
+        lambda refused: page(code, form, format_refusal_lines(refused)),
         lambda _: back(code, own),
     )
 
@@ -56,7 +56,7 @@ def move_new(code: str) -> Any:
     return handle_form(
         form,
         lambda at: motion_actions.move_new_item(
-            me(), session, form.text.data, at, mover_id=people[0] if people else None
+            get_actor(), session, form.text.data, at, mover_id=people[0] if people else None
         ),
         again(code, own, form),
         lambda _: back(code, own),
@@ -69,9 +69,9 @@ def second(code: str, number: int) -> Any:
     """Second a motion; the chair may record a member's word."""
     session, people = queries.session(code), ticked()
     motion = queries.motion(session.id, number)
-    with act() as at:
+    with begin_write() as at:
         require_unchanged(motion.text_facts)
-        motion_actions.second(me(), session, motion, at, seconder_id=people[0] if people else None)
+        motion_actions.second(get_actor(), session, motion, at, seconder_id=people[0] if people else None)
     return back(code, not people)
 
 
@@ -83,7 +83,7 @@ def reword(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     return handle_form(
         form,
-        lambda at: motion_actions.reword(me(), session, motion, form.text.data, at),
+        lambda at: motion_actions.reword(get_actor(), session, motion, form.text.data, at),
         again(code, own, form),
         lambda _: back(code, own),
     )
@@ -95,8 +95,8 @@ def withdraw(code: str, number: int) -> Any:
     """The mover takes it back; the chair may record a member's word."""
     session, people = queries.session(code), ticked()
     motion = queries.motion(session.id, number)
-    with act() as at:
-        motion_actions.withdraw(me(), session, motion, at, mover_id=people[0] if people else None)
+    with begin_write() as at:
+        motion_actions.withdraw(get_actor(), session, motion, at, mover_id=people[0] if people else None)
     return back(code, not people)
 
 
@@ -106,8 +106,8 @@ def let_fall(code: str, number: int) -> Any:
     """Nobody seconds it."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        motion_actions.let_fall(me(), session, motion, at)
+    with begin_write() as at:
+        motion_actions.let_fall(get_actor(), session, motion, at)
     return back(code, False)
 
 
@@ -119,9 +119,9 @@ def divide(code: str, number: int) -> Any:
     motion, own = queries.motion(session.id, number), "own" in request.form
     places = request.form.getlist("cut")[:100]
     numbers = [int(p) for p in places if p.isascii() and p.isdigit() and len(p) < 6]
-    with act() as at:
+    with begin_write() as at:
         parts = vote_rules.cut(halls.typed_text(motion), numbers)
-        motion_actions.divide(me(), session, motion, parts, at)
+        motion_actions.divide(get_actor(), session, motion, parts, at)
     return back(code, own)
 
 
@@ -131,8 +131,8 @@ def ask_secret(code: str, number: int) -> Any:
     """I ask for a secret vote."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        motion_actions.ask_secret(me(), session, motion, at)
+    with begin_write() as at:
+        motion_actions.ask_secret(get_actor(), session, motion, at)
     return back(code, True)
 
 
@@ -145,9 +145,9 @@ def decide_in_office(code: str, number: int) -> Any:
     return handle_form(
         form,
         lambda at: vote_effects.decide_in_office(
-            me(), session, motion, choice == "grant", form.reason.data, at
+            get_actor(), session, motion, choice == "grant", form.reason.data, at
         ),
-        lambda refused: session_page(code, office=form, deciding=number, extra=lines(refused)),
+        lambda refused: session_page(code, office=form, deciding=number, extra=format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )

@@ -19,7 +19,7 @@ from micro_projects.deliberation.council.recusals import actions as recusal_acti
 from micro_projects.deliberation.council.secret_votes import actions as secret_actions
 from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     CouncilSession,
@@ -29,7 +29,7 @@ from micro_projects.deliberation.council.sessions.models import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import permit
 
 
@@ -56,7 +56,7 @@ def call_vote(
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(item.state == "open", refusals.ITEM_NOT_OPEN)
     recusal_actions.find_recusals(session, item, now)
-    hall = actions.without_former_members(halls.hall(session), now)
+    hall = actions.without_former_members(halls.load_session_state(session), now)
     require(hall.voting is None, refusals.VOTE_RUNNING)
     require(not hall.is_moot(motion), refusals.ALREADY_RECUSED)
     require(not hall.before(motion), refusals.FIRST_OTHERS)
@@ -77,7 +77,7 @@ def call_vote(
     motion.form = form
     actions.note_count(session, "call", count, now, motion.id)
     facts = {"session": session.code, "form": form, **count._asdict()}
-    journal.move(motion, rules.MOTION, "call", by=by, at=now, **facts)
+    journal.apply_transition(motion, rules.MOTION, "call", by=by, at=now, **facts)
     if form == "secret":
         secret_actions.begin(motion)
     return "voting"
@@ -87,7 +87,7 @@ def call_vote(
 def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: datetime) -> None:
     """A member votes while the vote runs; changes it, unless it is a roll call."""
     permit(by, "motion.vote", session.place_id, session.path)
-    _cast(by, halls.hall(session), motion, by.id, choice, now)
+    _cast(by, halls.load_session_state(session), motion, by.id, choice, now)
 
 
 @in_session
@@ -97,7 +97,7 @@ def record_votes(
     """The moderator records the word of members in the room or on the phone; the hall is looked over once."""
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form != "secret", vote_refusals.SECRET_IS_OWN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     for person_id in dict.fromkeys(people):
         require(person_id in hall.here, refusals.NOT_HERE)
         require(hall.here[person_id].channel != "online", refusals.VOTES_ONLINE)
@@ -113,14 +113,14 @@ def record_others(
     """All others raised their hands for it, says the moderator; who voted by themselves meanwhile has voted so."""
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form == "open", vote_refusals.SECRET_IS_OWN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     voted = hall.voted(motion)
     for person_id in people:
         if person_id in hall.here and hall.here[person_id].channel != "online" and person_id not in voted:
             _cast(by, hall, motion, person_id, "yes", now)
 
 
-def _cast(by: Actor, hall: Hall, motion: Motion, person_id: int, choice: str, now: datetime) -> None:
+def _cast(by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime) -> None:
     session = hall.session
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     require(choice in rules.VOTES, refusals.WRONG_CHOICE)
@@ -132,17 +132,19 @@ def _cast(by: Actor, hall: Hall, motion: Motion, person_id: int, choice: str, no
         if motion.form == "roll_call":
             _require_turn(hall, motion, person_id)
         _by_name(by, hall, motion, person_id, choice, now)
-    journal.write(by, "motion.vote", session.ref, now, motion=motion.number, person=person_id)
+    journal.write_audit_entry(by, "motion.vote", session.ref, now, motion=motion.number, person=person_id)
 
 
-def _require_turn(hall: Hall, motion: Motion, person_id: int) -> None:
+def _require_turn(hall: SessionState, motion: Motion, person_id: int) -> None:
     """A roll call takes one answer of each, when their name is called."""
     require(person_id not in hall.voted(motion), vote_refusals.ROLL_FINAL)
-    called = found(hall.turn(motion), vote_refusals.ROLL_ENDED)
+    called = require_found(hall.turn(motion), vote_refusals.ROLL_ENDED)
     require(called.person_id == person_id, vote_refusals.NOT_YOUR_TURN, name=called.name)
 
 
-def _by_name(by: Actor, hall: Hall, motion: Motion, person_id: int, choice: str, now: datetime) -> None:
+def _by_name(
+    by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
+) -> None:
     if any(v.person_id == person_id for v in hall.votes[motion.id]):
         db.session.execute(
             update(CouncilVote)
@@ -161,12 +163,14 @@ def pass_over(by: Actor, session: CouncilSession, motion: Motion, person_id: int
     """A member called in a roll call does not answer: the next is called, and they once more at the end."""
     permit(by, "motion.pass_over", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "roll_call", refusals.NOT_VOTING)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     _require_turn(hall, motion, person_id)
     times = 1 + hall.passes.get(motion.id, {}).get(person_id, 0)
     db.session.add(RollPass(motion_id=motion.id, person_id=person_id, round=times, at=now))
     db.session.flush()
-    journal.write(by, "motion.pass_over", session.ref, now, motion=motion.number, person=person_id)
+    journal.write_audit_entry(
+        by, "motion.pass_over", session.ref, now, motion=motion.number, person=person_id
+    )
 
 
 @in_session
@@ -177,11 +181,11 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
     """
     permit(by, "motion.call_off", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "secret", refusals.NOT_VOTING)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     few = len(hall.voted(motion)) < vote_rules.SMALLEST_SECRET
     require(few or not secret_actions.can_open(motion), vote_refusals.NOT_CALLED_OFF)
     secret_actions.drop(motion)
-    journal.move(motion, rules.MOTION, "call_off", by=by, at=now, session=session.code)
+    journal.apply_transition(motion, rules.MOTION, "call_off", by=by, at=now, session=session.code)
 
 
 @in_session
@@ -196,7 +200,7 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     item = db.session.get_one(AgendaItem, motion.item_id)
     recusal_actions.find_recusals(session, item, now)
-    hall = actions.without_former_members(halls.hall(session), now)
+    hall = actions.without_former_members(halls.load_session_state(session), now)
     if not hall.count().met:
         require(ends, refusals.WOULD_ADJOURN, **hall.count()._asdict())
         actions.end_without_quorum(by, session, hall, now)
@@ -220,7 +224,7 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     carried = rules.carried(cast["yes"], count.present, majority)
     figures = {"yes": cast["yes"], "no": cast["no"], "abstain": cast["abstain"], "entitled": count.present}
     act = "carry" if carried else "lose"
-    journal.move(motion, rules.MOTION, act, by=by, at=now, session=session.code, **figures)
+    journal.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, **figures)
     vote_effects.take_effect(by, hall, item, motion, now)
     return "carried" if carried else "lost"
 
@@ -231,7 +235,7 @@ def _majority(session: CouncilSession, item: AgendaItem) -> Fraction:
     return rules.share(own.pack.majority) if own else session.majority_share
 
 
-def _require_heard(hall: Hall, motion: Motion, majority: Fraction, now: datetime) -> None:
+def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: datetime) -> None:
     """Nobody's vote is cut off: who has not voted is waited for, unless it is settled or their time is over.
 
     A roll call has its own order: everybody is called.
@@ -250,7 +254,7 @@ def _require_heard(hall: Hall, motion: Motion, majority: Fraction, now: datetime
     require(settled, vote_refusals.TOO_SOON, left=len(silent), until=until)
 
 
-def _counted(hall: Hall, motion: Motion) -> Counter[str]:
+def _counted(hall: SessionState, motion: Motion) -> Counter[str]:
     """What was cast: by name; or opened now, for good."""
     if motion.form == "secret":
         return secret_actions.open_ballots(hall, motion)

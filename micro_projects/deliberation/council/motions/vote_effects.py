@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.recusals import actions as recusal_acti
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.sessions import actions, queries, rules
 from micro_projects.deliberation.council.sessions import hall as halls
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
@@ -28,7 +28,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, fill, say
+from micro_projects.web.i18n.messages import Sentence, build_message, format_message
 
 TO_RESIDENTS = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接进入商议公开。"
@@ -44,7 +44,7 @@ GRANTED = N_("会议%(session)s第%(item)d项，街道决定：同意。理由�
 DENIED = N_("会议%(session)s第%(item)d项，街道决定：不同意。理由：%(reason)s")
 
 
-def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: datetime) -> str:
+def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now: datetime) -> str:
     """Fewer than five may decide: a proposal advances without a vote, another motion goes to the sub-district.
 
     Whatever was called, what goes on is what would decide the item: its main motions. Of a challenged recusal the
@@ -63,14 +63,16 @@ def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: dateti
     mains = [m for m in hall.mains(item) if m.state == "seconded"] if about_item else []
     for motion in mains or [called]:
         motion.base, motion.due_at = base, until
-        journal.move(motion, rules.MOTION, act, by=by, at=now, session=session.code, base=base)
+        journal.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, base=base)
         facts = {"session": session.code, "item": item.number, "base": base}
-        text = say(TO_OFFICE, **facts, until=until) if until else say(TO_RESIDENTS, **facts)
+        text = (
+            build_message(TO_OFFICE, **facts, until=until) if until else build_message(TO_RESIDENTS, **facts)
+        )
         _disclose(session, item, motion, f"motion.{act}", text, now)
     if not about_item:
         actions.leave_item(by, hall, item, now)
         return act
-    journal.move(item, rules.ITEM, "decide", by=by, at=now, choice=act)
+    journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=act)
     lapse(by, hall.pending(item), now)
     if to_residents:
         calls("motion_decided", item.purpose, item.subject_id, "to_residents", by, now)
@@ -80,7 +82,7 @@ def pass_on(by: Actor, hall: Hall, item: AgendaItem, called: Motion, now: dateti
     return act
 
 
-def leave_overtaken(by: Actor, hall: Hall, item: AgendaItem, now: datetime) -> bool:
+def leave_overtaken(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> bool:
     """Put an item off whose subject has changed or ended since it was opened; whether it had."""
     if papers_fresh(item, hall.session.place_id, now):
         return False
@@ -90,7 +92,7 @@ def leave_overtaken(by: Actor, hall: Hall, item: AgendaItem, now: datetime) -> b
     return True
 
 
-def take_effect(by: Actor, hall: Hall, item: AgendaItem, motion: Motion, now: datetime) -> None:
+def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion, now: datetime) -> None:
     """A result was declared."""
     carried = motion.state == "carried"
     if motion.kind == "recuse":
@@ -104,7 +106,7 @@ def take_effect(by: Actor, hall: Hall, item: AgendaItem, motion: Motion, now: da
         return  # the item goes on: with what the motion was about, or with the next part
     parts = {halls.choice_of(m) for m in hall.motions_on(item)} - {None}
     said = choice if len(parts) == 1 else "in_parts"
-    journal.move(item, rules.ITEM, "decide", by=by, at=now, choice=said)
+    journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=said)
     lapse(by, hall.pending(item), now)
     if item.purpose != rules.FREE:
         calls("motion_decided", item.purpose, item.subject_id, choice, by, now)
@@ -116,10 +118,10 @@ def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) 
         recusal_actions.challenge_decided(challenge, carried, by, now)
 
 
-def _amend(by: Actor, hall: Hall, item: AgendaItem, amendment: Motion, now: datetime) -> None:
+def _amend(by: Actor, hall: SessionState, item: AgendaItem, amendment: Motion, now: datetime) -> None:
     """A carried amendment: the motion stands again with the amended text, in the same place."""
     old = next(m for m in hall.motions if m.id == amendment.amends_id)
-    journal.move(old, rules.MOTION, "amend", by=by, at=now)
+    journal.apply_transition(old, rules.MOTION, "amend", by=by, at=now)
     new = new_motion(
         hall.session,
         hall,
@@ -132,7 +134,7 @@ def _amend(by: Actor, hall: Hall, item: AgendaItem, amendment: Motion, now: date
         seconder_id=old.seconded_by,
         part=old.part,
     )
-    journal.move(new, rules.MOTION, "put", by=by, at=now)
+    journal.apply_transition(new, rules.MOTION, "put", by=by, at=now)
     for other in hall.pending(item):
         if other.amends_id == old.id:
             other.amends_id = new.id
@@ -157,9 +159,11 @@ def decide_in_office(
     own = vote_refusals.OWN_ORDER if grant else vote_refusals.OWN_DECISION
     require(barred != ("grant" if grant else "deny"), own)
     motion.reason = reason
-    journal.move(motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code)
+    journal.apply_transition(
+        motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code
+    )
     facts = {"session": session.code, "item": item.number, "reason": reason}
-    text = say(GRANTED if grant else DENIED, **facts)
+    text = build_message(GRANTED if grant else DENIED, **facts)
     _disclose(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
         calls("motion_decided", item.purpose, item.subject_id, "carry" if grant else "lose", by, now)
@@ -172,7 +176,7 @@ def void(by: Actor, motions: list[Motion], now: datetime) -> None:
 
 def void_session(by: Actor, session_id: int, now: datetime) -> None:
     """The procedure of a whole session was objected to, rightly: every result of it is void."""
-    hall = halls.hall(db.session.get_one(CouncilSession, session_id))
+    hall = halls.load_session_state(db.session.get_one(CouncilSession, session_id))
     void(by, [m for m in hall.motions if rules.MOTION.can(m.state, "void")], now)
 
 
@@ -200,6 +204,6 @@ def _disclose(
             "item": item.number,
             "purpose": item.purpose,
             "session": session.code,
-            "text": fill(motion.text, json.loads(motion.text_facts), "zh"),
+            "text": format_message(motion.text, json.loads(motion.text_facts), "zh"),
         },
     )

@@ -10,13 +10,13 @@ from sqlalchemy import delete
 from micro_projects.community.journal import actions as journal
 from micro_projects.deliberation.council.secret_votes import actions as secret_actions
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import CouncilVote, Motion, RollPass
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
 
-def take_back_vote(hall: Hall, person_id: int) -> None:
+def take_back_vote(hall: SessionState, person_id: int) -> None:
     """Remove a member's vote from the one that is running, if there is one; a sealed one goes unread."""
     motion = hall.voting
     if motion is None:
@@ -27,7 +27,7 @@ def take_back_vote(hall: Hall, person_id: int) -> None:
         secret_actions.take_away(motion, person_id)
 
 
-def has_voted_now(hall: Hall, person_id: int) -> bool:
+def has_voted_now(hall: SessionState, person_id: int) -> bool:
     """Whether somebody's vote counts in the vote that runs: only they themselves may take it out."""
     return hall.voting is not None and person_id in hall.voted(hall.voting)
 

@@ -13,8 +13,8 @@ from micro_projects.deliberation.council.motions import vote_actions, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.transactions import act
+from micro_projects.web.context import get_actor
+from micro_projects.web.transactions import begin_write
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/call")
@@ -23,8 +23,8 @@ def call_vote(code: str, number: int) -> Any:
     """Call the vote, in the form chosen."""
     session, form = queries.session(code), chosen("form", vote_rules.FORMS)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        vote_actions.call_vote(me(), session, motion, at, form, ends=False)
+    with begin_write() as at:
+        vote_actions.call_vote(get_actor(), session, motion, at, form, ends=False)
     return back(code, False)
 
 
@@ -34,8 +34,8 @@ def vote(code: str, number: int) -> Any:
     """My vote."""
     session, choice = queries.session(code), chosen("choice", rules.VOTES)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        vote_actions.vote(me(), session, motion, choice, at)
+    with begin_write() as at:
+        vote_actions.vote(get_actor(), session, motion, choice, at)
     return back(code, True)
 
 
@@ -46,14 +46,14 @@ def record_votes(code: str, number: int) -> Any:
     session = queries.session(code)
     if request.form.get("choice") == "others":
         motion = queries.motion(session.id, number)
-        with act() as at:
-            vote_actions.record_others(me(), session, motion, others(), at)
+        with begin_write() as at:
+            vote_actions.record_others(get_actor(), session, motion, others(), at)
         return back(code, False)
     people, choice = ticked(), chosen("choice", rules.VOTES)
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        vote_actions.record_votes(me(), session, motion, people, choice, at)
+    with begin_write() as at:
+        vote_actions.record_votes(get_actor(), session, motion, people, choice, at)
     return back(code, False)
 
 
@@ -64,8 +64,8 @@ def pass_over(code: str, number: int) -> Any:
     session, people = queries.session(code), ticked()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        vote_actions.pass_over(me(), session, motion, people[0], at)
+    with begin_write() as at:
+        vote_actions.pass_over(get_actor(), session, motion, people[0], at)
     return back(code, False)
 
 
@@ -75,8 +75,8 @@ def call_off(code: str, number: int) -> Any:
     """Stop a secret vote that too few have cast."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        vote_actions.call_off(me(), session, motion, at)
+    with begin_write() as at:
+        vote_actions.call_off(get_actor(), session, motion, at)
     return back(code, False)
 
 
@@ -86,6 +86,6 @@ def declare(code: str, number: int) -> Any:
     """Declare what the program computed."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
-    with act() as at:
-        vote_actions.declare(me(), session, motion, at, ends=False)
+    with begin_write() as at:
+        vote_actions.declare(get_actor(), session, motion, at, ends=False)
     return back(code, False)

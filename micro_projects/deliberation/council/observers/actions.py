@@ -15,9 +15,9 @@ from micro_projects.deliberation.council.sessions.actions import url
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ON_ROLL, permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 OPEN = ("convened", "checking_in")
 """Until the session is opened one may sign up."""
@@ -39,7 +39,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     db.session.add(row)
     db.session.flush()
     behalf = person if person != by.id else None
-    journal.write(by, "observer.sign_up", session.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "observer.sign_up", session.ref, now, on_behalf_of=behalf)
     rank = len(known) + 1
     return rank if rank <= session.observers else None
 
@@ -50,15 +50,15 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     person = _who(by, session, entry_code)
     known = observer_queries.observers(session)
-    mine = found(next((o for o in known if o.row.person_id == person), None), refusals.NOT_OBSERVER)
+    mine = require_found(next((o for o in known if o.row.person_id == person), None), refusals.NOT_OBSERVER)
     mine.row.cancelled_at = now
     db.session.flush()
     behalf = person if person != by.id else None
-    journal.write(by, "observer.cancel", session.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "observer.cancel", session.ref, now, on_behalf_of=behalf)
     next_one = next((o for o in known if o.seat is None), None)
     if mine.seat is not None and next_one is not None:
-        told = say(notifications.OBSERVER_SEAT, session=session.code)
-        inbox.send([next_one.row.person_id], told, url(session), now, at_once=True)
+        told = build_message(notifications.OBSERVER_SEAT, session=session.code)
+        inbox.send_notification([next_one.row.person_id], told, url(session), now, at_once=True)
 
 
 def _who(by: Actor, session: CouncilSession, entry_code: str) -> int:

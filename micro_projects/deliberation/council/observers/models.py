@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -35,7 +35,7 @@ class SessionObserver(Base):
 
 
 never_deleted("session_observer")
-guard(
+add_check_trigger(
     "session_observer_kept",
     "session_observer",
     when="UPDATE",

@@ -17,13 +17,13 @@ from micro_projects.deliberation.council.sessions.forms import Counter
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.post("/sessions/<code>/observe")
@@ -33,8 +33,8 @@ def observe(code: str) -> Any:
     form = Counter()
     return handle_form(
         None,
-        lambda at: observer_actions.sign_up(me(), queries.session(code), at, entry_code=form.whom()),
-        lambda refused: session_page(code, observing=form, extra=lines(refused)),
+        lambda at: observer_actions.sign_up(get_actor(), queries.session(code), at, entry_code=form.whom()),
+        lambda refused: session_page(code, observing=form, extra=format_refusal_lines(refused)),
         lambda _: _back(code, form),
     )
 
@@ -44,8 +44,8 @@ def observe(code: str) -> Any:
 def observe_no_more(code: str) -> Any:
     """Give the seat back."""
     form = Counter()
-    with act() as at:
-        observer_actions.cancel(me(), queries.session(code), at, entry_code=form.entry.data or "")
+    with begin_write() as at:
+        observer_actions.cancel(get_actor(), queries.session(code), at, entry_code=form.entry.data or "")
     return _back(code, form)
 
 
@@ -66,7 +66,7 @@ def observers(code: str) -> Any:
         place=place,
         observers=observer_queries.observers(session),
         opens=session.state in observer_actions.OPEN,
-        counter=may(me(), "people.roll", place.id, place.path),
+        counter=may(get_actor(), "people.roll", place.id, place.path),
     )
 
 
@@ -75,12 +75,12 @@ def observers(code: str) -> Any:
 def observers_sheet(code: str) -> Any:
     """The list on paper, to be signed at the door."""
     _seen_by_me(code)
-    return documents.printed(lambda: _sheet(code), f"{code}-observers")
+    return documents.send_pdf(lambda: _sheet(code), f"{code}-observers")
 
 
 def _seen_by_me(code: str) -> tuple[CouncilSession, Place]:
     session, place = queries.session_and_place(code)
-    require(may(me(), "observer.see", place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), "observer.see", place.id, place.path), NOT_ALLOWED)
     return session, place
 
 

@@ -19,13 +19,13 @@ from micro_projects.deliberation.council.recusals.models import Challenge, Recus
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CHALLENGED = N_(
     "有人提出您应当在会议%(session)s第%(item)d项回避；您可以自己登记回避，不登记的，开议时由会议先表决。"
@@ -53,7 +53,7 @@ def recuse(
         queries.chairs(by, session) or by.id == person_id,
         refusals.FOR_ANOTHER,
     )
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.recused(item), refusals.ALREADY_RECUSED)
     if (
@@ -64,7 +64,7 @@ def recuse(
         about = hall.voting is not None and hall.voting.item_id == item.id
         require(not (about and has_voted_now(hall, person_id)), vote_refusals.VOTED_NOW)
     aside(by, hall, item, person_id, "declared", reason, now)
-    journal.write(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
+    journal.write_audit_entry(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
 
 
 def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> None:
@@ -80,7 +80,7 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
     ordered = recusal_queries.by_the_office([item.id for item in asked]) if asked else []
     if not (any(every) or ordered):
         return
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     for item, found in zip(asked, every, strict=True):
         theirs = {person_id for item_id, person_id in ordered if item_id == item.id} & members
         for person_id in sorted(theirs - found.keys() - hall.recused(item)):
@@ -130,7 +130,7 @@ def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, 
 
 def aside(
     by: Actor | None,
-    hall: Hall,
+    hall: SessionState,
     item: AgendaItem,
     person_id: int,
     source: str,
@@ -163,7 +163,7 @@ def challenge(
     require(item.state == "waiting", recusal_rules.ITEM_BEGUN)
     require(reason, recusal_rules.NO_REASON)
     require(person_id != by.id, recusal_rules.NOT_YOURSELF)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.recused(item), refusals.ALREADY_RECUSED)
     require(not recusal_queries.has_challenged(item.id, person_id, by.id), recusal_rules.CHALLENGED_ALREADY)
@@ -178,10 +178,10 @@ def challenge(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "session.challenge", session.ref, now, item=item.number, person=person_id, challenge=row.id
     )
-    told = say(CHALLENGED, session=session.code, item=item.number)
+    told = build_message(CHALLENGED, session=session.code, item=item.number)
     inbox.press([person_id], told, f"/sessions/{session.code}/recusals", now)
     return row
 
@@ -194,7 +194,7 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
     item = db.session.get_one(AgendaItem, challenge.item_id)
     others = recusal_queries.still_open(challenge.item_id, challenge.person_id)
     if carried and not recusal_queries.stands_aside(item.id, challenge.person_id):
-        hall = halls.hall(db.session.get_one(CouncilSession, item.session_id))
+        hall = halls.load_session_state(db.session.get_one(CouncilSession, item.session_id))
         aside(by, hall, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
     for one in others:
         _end(one, "carry" if carried else "lose", by, now)
@@ -210,7 +210,7 @@ def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
 def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
     item = db.session.get_one(AgendaItem, challenge.item_id)
     session = db.session.get_one(CouncilSession, item.session_id)
-    journal.move(
+    journal.apply_transition(
         challenge,
         recusal_rules.CHALLENGE,
         act,
@@ -219,5 +219,5 @@ def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> Non
         session=session.code,
         item=item.number,
     )
-    told = say(SETTLED[challenge.state], session=session.code, item=item.number, private=True)
-    inbox.send([challenge.by_id], told, f"/sessions/{session.code}/recusals", now)
+    told = build_message(SETTLED[challenge.state], session=session.code, item=item.number, private=True)
+    inbox.send_notification([challenge.by_id], told, f"/sessions/{session.code}/recusals", now)

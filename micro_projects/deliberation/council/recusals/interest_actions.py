@@ -15,14 +15,14 @@ from micro_projects.deliberation.council.recusals.interest_models import Interes
 from micro_projects.deliberation.council.recusals.interest_rules import KINDS
 from micro_projects.deliberation.council.recusals.rules import At
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose, has_log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CHANGED = N_("议事会成员%(name)s更新了利害关系申报，现有%(n)d条，供大家判断哪些议题应当回避。")
 
@@ -46,14 +46,14 @@ def declare(
     """
     permit(by, "council.declare_interests", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    found(queries.holding(place.id, by.id, today), refusals.NO_SUCH_MEMBER)
+    require_found(queries.holding(place.id, by.id, today), refusals.NO_SUCH_MEMBER)
     words = text or {"none": KINDS["none"], "property": interest_rules.PROPERTY_TEXT}.get(kind, "")
     require(kind in KINDS and words, interest_rules.NOTHING_SAID)
     code = credit_code.strip().upper()
     require(not code or interest_rules.is_credit_code(code), interest_rules.WRONG_CREDIT_CODE)
     kin_id = None
     if kind == "kin" and kin and any(kin):
-        kin_id = found(interest_queries.on_roll(*kin), interest_rules.NO_SUCH_KIN)
+        kin_id = require_found(interest_queries.on_roll(*kin), interest_rules.NO_SUCH_KIN)
         require(kin_id != by.id, interest_rules.NO_SUCH_KIN)
     for row in interest_queries.running(place.id, by.id):
         if kind == "none" or row.kind == "none":
@@ -73,7 +73,7 @@ def declare(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
+    journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
     _disclose(by, place, now)
     return row
 
@@ -84,7 +84,7 @@ def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
     row = interest_queries.own(place.id, by.id, interest_id)
     row.until_on = max(now.astimezone(ZONE).date(), row.since_on)
     db.session.flush()
-    journal.write(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
+    journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
     _disclose(by, place, now)
 
 
@@ -94,12 +94,12 @@ def put_on_map(by: Actor, place: Place, interest_id: int, at: At, now: datetime)
     row = interest_queries.own(place.id, by.id, interest_id)
     require(row.kind == "property", interest_rules.NO_INTEREST)
     require(row.point is None, interest_rules.HAS_POINT)
-    map_ = found(map_queries.in_force(place.id), interest_rules.NO_MAP)
+    map_ = require_found(map_queries.in_force(place.id), interest_rules.NO_MAP)
     require(map_.map.extent.holds(at.lon, at.lat), interest_rules.OFF_THE_MAP)
-    wrapped = found(people.key_of(by.id), interest_rules.NO_INTEREST)
+    wrapped = require_found(people.key_of(by.id), interest_rules.NO_INTEREST)
     row.point = recusal_finding.sealed(wrapped, at)
     db.session.flush()
-    journal.write(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
+    journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
 
 
 def _disclose(by: Actor, place: Place, now: datetime) -> None:
@@ -110,7 +110,7 @@ def _disclose(by: Actor, place: Place, now: datetime) -> None:
     lines = interest_queries.register(place.id, today).get(by.id, [])
     disclose(
         "member.interests",
-        say(CHANGED, name=by.name, n=len([one for one in lines if one.kind != "none"])),
+        build_message(CHANGED, name=by.name, n=len([one for one in lines if one.kind != "none"])),
         place_id=place.id,
         path=place.path,
         at=now,
@@ -121,10 +121,10 @@ def _disclose(by: Actor, place: Place, now: datetime) -> None:
                     "interest_kind": one.kind,
                     "organisation": one.organisation,
                     "since_on": one.since_on.isoformat(),
-                    "text": said(one.text),
+                    "text": mark_user_text(one.text),
                 }
                 for one in lines
             ],
-            "person": person(by.name),
+            "person": mark_person_name(by.name),
         },
     )

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
@@ -46,12 +46,14 @@ class Interest(Base):
     until_on: Mapped[date | None]
     at: Mapped[datetime] = mapped_column()
     text_told: Mapped[str] = column_property(
-        telling.told_among(text, "member.interests", LogEntry.place_id == place_id, LogEntry.issued_at == at)
+        telling.redact_column_among(
+            text, "member.interests", LogEntry.place_id == place_id, LogEntry.issued_at == at
+        )
     )
 
 
 never_deleted("interest")
-guard(
+add_check_trigger(
     "interest_fixed",
     "interest",
     when="UPDATE",

@@ -16,7 +16,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.interest_rules import NO_INTEREST
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 class Declared(NamedTuple):
@@ -65,7 +65,7 @@ def own(place_id: int, person_id: int, interest_id: int) -> Interest:
     """A member's own declaration that runs; refused (404) when there is none."""
     row = db.session.get(Interest, interest_id)
     mine = row if row and (row.place_id, row.person_id, row.until_on) == (place_id, person_id, None) else None
-    return found(mine, NO_INTEREST)
+    return require_found(mine, NO_INTEREST)
 
 
 def running(place_id: int, person_id: int) -> Sequence[Interest]:

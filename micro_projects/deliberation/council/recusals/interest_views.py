@@ -16,14 +16,14 @@ from micro_projects.deliberation.council.recusals.rules import At
 from micro_projects.deliberation.council.seats.forms import DeclareInterest
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.converters import within_reach
-from micro_projects.web.errors import lines
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 SIZES = (288, 640)
 """How wide the map to press on is drawn, in pixels."""
@@ -49,7 +49,7 @@ def interest_register(place: str) -> Any:
 def interests(place: str) -> Any:
     """A member's own declarations, and the form for one more."""
     community, form = places.community(place), DeclareInterest()
-    require(may(me(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
     def then(row: Interest) -> str:
         if row.kind == "property" and map_queries.in_force(community.id) is not None:
@@ -59,7 +59,7 @@ def interests(place: str) -> Any:
     return handle_form(
         form,
         lambda at: interest_actions.declare(
-            me(),
+            get_actor(),
             community,
             form.kind.data,
             (form.text.data or "").strip(),
@@ -70,7 +70,7 @@ def interests(place: str) -> Any:
             relation=form.relation.data or "",
             kin=(form.kin_code.data or "", form.kin_name.data or ""),
         ),
-        lambda refused: _own_page(community, form, lines(refused)),
+        lambda refused: _own_page(community, form, format_refusal_lines(refused)),
         then,
         within=publish,
     )
@@ -82,7 +82,7 @@ def _own_page(place: Place, form: DeclareInterest, extra: Any = None) -> str:
         place=place,
         form=form,
         extra=extra,
-        own=interest_queries.register(place.id, today()).get(me().id, []),
+        own=interest_queries.register(place.id, today()).get(get_actor().id, []),
         kinds=interest_rules.KINDS,
     )
 
@@ -93,7 +93,7 @@ def end_interest(place: str, interest: int) -> Any:
     """It holds no more."""
     community = places.community(place)
     with publish() as at:
-        interest_actions.end(me(), community, interest, at)
+        interest_actions.end(get_actor(), community, interest, at)
     return redirect(url_for("council.interests", place=place), 303)
 
 
@@ -102,17 +102,17 @@ def end_interest(place: str, interest: int) -> Any:
 def interest_point(place: str, interest: int) -> Any:
     """The map to press on: where the home or property lies, which nobody is shown."""
     community = places.community(place)
-    require(may(me(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
-    row = interest_queries.own(community.id, me().id, interest)
-    map_ = found(map_queries.in_force(community.id), interest_rules.NO_MAP)
+    require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
+    row = interest_queries.own(community.id, get_actor().id, interest)
+    map_ = require_found(map_queries.in_force(community.id), interest_rules.NO_MAP)
     x, y = (within_reach(request.form.get(name, type=int)) for name in "xy")
     if x is not None and y is not None:
         to = map_.drawing.to
         width = request.form.get("width", type=int)
         per_pixel = to.width / (width if width in SIZES else SIZES[0])
         where = At(*to.position((x + 0.5) * per_pixel, (y + 0.5) * per_pixel))
-        with act() as at:
-            interest_actions.put_on_map(me(), community, row.id, where, at)
+        with begin_write() as at:
+            interest_actions.put_on_map(get_actor(), community, row.id, where, at)
         return redirect(url_for("council.interests", place=place), 303)
     asked = request.args.get("width", type=int)
     return render_template(

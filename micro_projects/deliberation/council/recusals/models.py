@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.recusals.rules import CHALLENGE
 from micro_projects.deliberation.council.sessions.rules import NO_RECUSAL
 from micro_projects.extensions import Base
@@ -54,9 +54,9 @@ class Challenge(HasState, Base):
     at: Mapped[datetime]
 
 
-only_steps("recusal_challenge", CHALLENGE)
+enforce_transitions("recusal_challenge", CHALLENGE)
 never_deleted("recusal_challenge")
-guard(
+add_check_trigger(
     "recusal_challenge_fixed",
     "recusal_challenge",
     when="UPDATE",
@@ -66,7 +66,7 @@ guard(
     ),
 )
 _NOBODY = ", ".join(f"'{purpose}'" for purpose in sorted(NO_RECUSAL))
-guard(
+add_check_trigger(
     "recusal_challenge_before_decision",
     "recusal_challenge",
     when="INSERT",
@@ -76,7 +76,7 @@ guard(
     ),
 )
 # Carried means stood aside: neither without the other.
-guard(
+add_check_trigger(
     "recusal_challenge_carried",
     "recusal_challenge",
     when="UPDATE",
@@ -86,7 +86,7 @@ guard(
         "WHERE r.item_id = NEW.item_id AND r.person_id = NEW.person_id)"
     ),
 )
-guard(
+add_check_trigger(
     "recusal_allowed",
     "recusal",
     when="INSERT",

@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.recusals.models import Challenge, Recus
 from micro_projects.deliberation.council.recusals.rules import NO_CHALLENGE
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 class OpenChallenge(NamedTuple):
@@ -111,7 +111,7 @@ def items(session_id: int) -> Sequence[AgendaItem]:
 
 def challenge(challenge_id: int) -> Challenge:
     """One challenge; refused (404) when there is none."""
-    return found(db.session.get(Challenge, challenge_id), NO_CHALLENGE)
+    return require_found(db.session.get(Challenge, challenge_id), NO_CHALLENGE)
 
 
 def still_open(item_id: int, person_id: int) -> list[Challenge]:

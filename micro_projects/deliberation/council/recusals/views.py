@@ -19,10 +19,10 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.seats.forms import ChallengeForm
 from micro_projects.deliberation.council.sessions import queries, rules, wording
 from micro_projects.deliberation.council.sessions.models import CouncilSession
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
@@ -35,14 +35,16 @@ def recusals(code: str) -> Any:
 
 
 def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None) -> str:
-    who, items = me_or_none(), recusal_queries.items(session.id)
+    who, items = get_actor_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
     open_items = [i for i in items if i.state == "waiting" and i.purpose not in rules.NO_RECUSAL]
     # nothing is chosen beforehand: a careless press must not name somebody
     form.item.choices = [
         SelectChoice("", _("请选择")),
         *(
-            SelectChoice(str(i.number), f"{i.number}. {wording.shown(i.title, i.title_facts)}")
+            SelectChoice(
+                str(i.number), f"{i.number}. {wording.format_stored_message(i.title, i.title_facts)}"
+            )
             for i in open_items
         ),
     ]
@@ -69,7 +71,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         states=recusal_rules.CHALLENGE_STATES,
         sources=recusal_rules.SOURCES,
         no_recusal=rules.NO_RECUSAL,
-        shown=wording.shown,
+        shown=wording.format_stored_message,
         inside=inside,
         own=who.person_id if who else None,
         metres=sorted(within) or [cycles.pack_of(session.place_id).recusal_metres],
@@ -90,13 +92,13 @@ def challenge(code: str) -> Any:
     form.member.choices = [none, *(SelectChoice(m.token, m.name) for m in member_queries.members_of(session))]
 
     def do(at: datetime) -> Any:
-        member = found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
+        member = require_found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
         item = queries.item(session.id, int(form.item.data))
-        recusal_actions.challenge(me(), session, item, member, form.reason.data.strip(), at)
+        recusal_actions.challenge(get_actor(), session, item, member, form.reason.data.strip(), at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _page(session, place, form, lines(refused)),
+        lambda refused: _page(session, place, form, format_refusal_lines(refused)),
         url_for("council.recusals", code=code),
     )

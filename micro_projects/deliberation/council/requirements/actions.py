@@ -15,14 +15,14 @@ from micro_projects.deliberation.council.requirements import rules as requiremen
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
 from micro_projects.deliberation.council.sessions import queries, requirement_queries, rules
-from micro_projects.disclosure.facts.own_parts import said
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import NOT_ON_ROLL, permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 REACHED = {
     MEMBERS: N_("%(signed)d名议事会成员（五分之一以上）要求就“%(topic)s”开会，召集人应在%(until)s前召集。"),
@@ -60,7 +60,7 @@ def start(
     )
     db.session.add(requirement)
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "requirement.start", None, now, requirement=requirement.id, place=place.id, required_by=who
     )
     sign(by, requirement, now, entry_code=entry_code)
@@ -79,7 +79,7 @@ def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str 
     db.session.flush()
     behalf = person if person != by.id else None
     where = requirement.place_id
-    journal.write(
+    journal.write_audit_entry(
         by, "requirement.sign", None, now, on_behalf_of=behalf, place=where, requirement=requirement.id
     )
     signed = requirement_queries.signatures(requirement.id)
@@ -104,17 +104,20 @@ def _signer(by: Actor, requirement: Requirement, entry_code: str) -> int:
 def _reach(by: Actor, requirement: Requirement, signed: int, now: datetime) -> None:
     until = places.due_after(now, requirement.days)
     requirement.due_at = until
-    journal.move(requirement, rules.REQUIREMENT, "reach", by=by, at=now, signed=signed)
+    journal.apply_transition(requirement, rules.REQUIREMENT, "reach", by=by, at=now, signed=signed)
     moderators = people.holders(requirement.path, now, ["moderator"])
     place = db.session.get_one(Place, requirement.place_id)
     letter = notifications.REQUIRED if requirement.by == MEMBERS else notifications.REQUIRED_BY_RESIDENTS
-    inbox.send(
-        (m.person_id for m in moderators), say(letter, until=until), f"/c/{place.code}/sessions/new", now
+    inbox.send_notification(
+        (m.person_id for m in moderators),
+        build_message(letter, until=until),
+        f"/c/{place.code}/sessions/new",
+        now,
     )
     _disclose(
         requirement,
         "session.required",
-        say(REACHED[requirement.by], signed=signed, topic=requirement.topic, until=until),
+        build_message(REACHED[requirement.by], signed=signed, topic=requirement.topic, until=until),
         now,
         signed,
     )
@@ -125,10 +128,10 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
     permit(by, "requirement.overdue", requirement.place_id, requirement.path)
     assert requirement.due_at is not None
     requirement.overdue_at = now
-    journal.write(
+    journal.write_audit_entry(
         by, "requirement.overdue", None, now, place=requirement.place_id, requirement=requirement.id
     )
-    told = say(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
+    told = build_message(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
     _disclose(
         requirement, "session.requirement_overdue", told, now, requirement_queries.signatures(requirement.id)
     )
@@ -137,7 +140,7 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
 def lapse(by: Actor, requirement: Requirement, now: datetime) -> None:
     """The clock: too few signed within thirty days."""
     permit(by, "requirement.lapse", requirement.place_id, requirement.path)
-    journal.move(requirement, rules.REQUIREMENT, "lapse", by=by, at=now)
+    journal.apply_transition(requirement, rules.REQUIREMENT, "lapse", by=by, at=now)
 
 
 def _disclose(requirement: Requirement, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
@@ -152,6 +155,8 @@ def _disclose(requirement: Requirement, kind: str, sentence: Sentence, now: date
             "needed": requirement.needed,
             "required_by": requirement.by,
             "signed": signed,
-            "topic": said(requirement.topic if kind == "session.required" else requirement.topic_told),
+            "topic": mark_user_text(
+                requirement.topic if kind == "session.required" else requirement.topic_told
+            ),
         },
     )

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.sessions.rules import REQUIREMENT
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
@@ -47,7 +47,9 @@ class Requirement(HasState, Base):
     """When the clock disclosed that it was not."""
     session_id: Mapped[int | None] = mapped_column(ForeignKey("council_session.id"))
     topic_told: Mapped[str] = column_property(
-        telling.told_among(topic, "session.required", LogEntry.place_id == place_id, due_at.is_not(None))
+        telling.redact_column_among(
+            topic, "session.required", LogEntry.place_id == place_id, due_at.is_not(None)
+        )
     )
 
 
@@ -63,18 +65,18 @@ class RequirementSignature(Base):
     """The signer, or the worker at whose counter they signed."""
 
 
-only_steps("requirement", REQUIREMENT)
+enforce_transitions("requirement", REQUIREMENT)
 never_deleted("requirement")
 append_only("requirement_signature")
 _CHANGED = "NEW.by <> OLD.by OR NEW.needed <> OLD.needed OR NEW.days <> OLD.days OR NEW.topic <> OLD.topic"
-guard(
+add_check_trigger(
     "requirement_fixed",
     "requirement",
     when="UPDATE",
     sqlite_if=_CHANGED,
     postgres_if=_CHANGED.replace(".by", '."by"'),  # PL/pgSQL keeps the word for itself
 )
-guard(
+add_check_trigger(
     "requirement_reached",
     "requirement",
     when="UPDATE",

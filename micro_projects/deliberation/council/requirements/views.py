@@ -15,10 +15,10 @@ from micro_projects.deliberation.council.requirements import actions as requirem
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
 from micro_projects.deliberation.council.sessions import requirement_queries
 from micro_projects.deliberation.council.sessions.forms import Counter, Topic
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.preview import publish
@@ -32,8 +32,10 @@ def start_requirement(place: str) -> Any:
     who, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
     return handle_form(
         form,
-        lambda at: requirement_actions.start(me(), community, form.topic.data, at, who=who, entry_code=entry),
-        lambda refused: sessions_page(community, form, lines(refused)),
+        lambda at: requirement_actions.start(
+            get_actor(), community, form.topic.data, at, who=who, entry_code=entry
+        ),
+        lambda refused: sessions_page(community, form, format_refusal_lines(refused)),
         url_for("council.sessions", place=place),
         within=publish,
     )
@@ -47,9 +49,9 @@ def sign_requirement(place: str) -> Any:
     by = form.by.data or requirement_rules.MEMBERS
 
     def sign(at: datetime) -> None:
-        waiting = found(requirement_queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
+        waiting = require_found(requirement_queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
         require_unchanged(waiting[0].id)
-        requirement_actions.sign(me(), waiting[0], at, entry_code=form.whom())
+        requirement_actions.sign(get_actor(), waiting[0], at, entry_code=form.whom())
 
     return handle_form(
         None,

@@ -13,12 +13,12 @@ from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
 from micro_projects.deliberation.council.seats.writing import note_vacancy, of_seat
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 MADE = N_("居民议事会设第%(number)d席：%(seat)s。")
 OVERDUE = N_(
@@ -72,8 +72,15 @@ def make_seat(
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "council.add_seat", None, now, seat=number, place=place.id)
-    of_seat("seat.made", say(MADE, number=number, seat=name), place, row, now, from_on=from_on.isoformat())
+    journal.write_audit_entry(by, "council.add_seat", None, now, seat=number, place=place.id)
+    of_seat(
+        "seat.made",
+        build_message(MADE, number=number, seat=name),
+        place,
+        row,
+        now,
+        from_on=from_on.isoformat(),
+    )
     return row
 
 
@@ -93,12 +100,12 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
     permit(by, "seat.overdue", place.id, place.path)
     vacancy.overdue_at = now
     db.session.flush()
-    journal.write(by, "seat.overdue", None, now, seat=seat.number, place=place.id)
+    journal.write_audit_entry(by, "seat.overdue", None, now, seat=seat.number, place=place.id)
     running = seat_queries.running(vacancy.id)
     counted = running is not None and running.state == "counted"
     holders = people.holders(place.path, now, ("affairs",) if counted else HOLDS)
     days = {"since": {"day": vacancy.since_on.isoformat()}, "due": {"day": vacancy.due_on.isoformat()}}
-    said = say(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
+    said = build_message(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
     of_seat(
         "seat.vacant_overdue",
         said,
@@ -106,16 +113,18 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
         seat,
         now,
         due_on=vacancy.due_on.isoformat(),
-        held_by=[person(name) for name in sorted({h.person_id: h.name for h in holders}.values())],
+        held_by=[mark_person_name(name) for name in sorted({h.person_id: h.name for h in holders}.values())],
         since_on=vacancy.since_on.isoformat(),
     )
-    inbox.send((h.person_id for h in holders), said, f"/c/{place.code}/council/seats/{seat.number}", now)
+    inbox.send_notification(
+        (h.person_id for h in holders), said, f"/c/{place.code}/council/seats/{seat.number}", now
+    )
 
 
 def remind(by: Actor, person_id: int, until: date, place_code: str, now: datetime) -> None:
     """The clock: a month before a term ends, its member is told."""
     place = places.place(place_code)
     permit(by, "seat.remind", place.id, place.path)
-    journal.write(by, "seat.remind", None, now, place=place.id, person=person_id)
-    told = say(TERM_ENDS, until={"day": until.isoformat()})
-    inbox.send([person_id], told, f"/c/{place_code}/council", now)
+    journal.write_audit_entry(by, "seat.remind", None, now, place=place.id, person=person_id)
+    told = build_message(TERM_ENDS, until={"day": until.isoformat()})
+    inbox.send_notification([person_id], told, f"/c/{place_code}/council", now)

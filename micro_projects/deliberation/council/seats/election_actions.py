@@ -22,14 +22,14 @@ from micro_projects.deliberation.council.seats.queries import Standing
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
 from micro_projects.deliberation.council.seats.writing import of_seat
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log import disclosing
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 ANNOUNCED = N_(
     "居民议事会第%(number)d席（%(seat)s）补选定于%(on)s在%(venue)s举行，候选人%(n)d人，居民可以到场监督。"
@@ -58,7 +58,7 @@ def announce(
     """A by-election for a vacant seat is announced with its candidates, before its day; disclosed."""
     permit(by, "seat.announce", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    vacancy = found(seat_queries.open_vacancy(seat.id), seat_rules.NOT_VACANT)
+    vacancy = require_found(seat_queries.open_vacancy(seat.id), seat_rules.NOT_VACANT)
     require(seat_queries.running(vacancy.id) is None, seat_rules.BY_ELECTION_RUNS)
     require(how in rules.CHOSEN, refusals.WRONG_CHOICE)
     require(held_on > today, seat_rules.HELD_IN_PAST)
@@ -81,18 +81,24 @@ def announce(
     for number, person_id in enumerate(candidates, 1):
         db.session.add(Candidate(by_election_id=row.id, person_id=person_id, number=number))
     db.session.flush()
-    journal.write(by, "seat.announce", None, now, seat=seat.number, place=place.id, by_election=row.id)
+    journal.write_audit_entry(
+        by, "seat.announce", None, now, seat=seat.number, place=place.id, by_election=row.id
+    )
     standing = seat_queries.candidates(row.id)
     on = {"day": held_on.isoformat()}
     words = ANNOUNCED_LOT if how == "lot" else ANNOUNCED
     of_seat(
         "seat.by_election",
-        say(words, number=seat.number, seat=seat.name, on=on, venue=venue, n=len(standing)),
+        build_message(words, number=seat.number, seat=seat.name, on=on, venue=venue, n=len(standing)),
         place,
         seat,
         now,
         candidates=[
-            {"lot_code": c.token if how == "lot" else None, "number": c.row.number, "person": person(c.name)}
+            {
+                "lot_code": c.token if how == "lot" else None,
+                "number": c.row.number,
+                "person": mark_person_name(c.name),
+            }
             for c in standing
         ],
         chosen=how,
@@ -160,7 +166,7 @@ def count(
     if winner is None:
         _void(by, place, row, TIED, now)
         return False
-    journal.move(row, BY_ELECTION, "count", by=by, at=now, place=place.id)
+    journal.apply_transition(row, BY_ELECTION, "count", by=by, at=now, place=place.id)
     return True
 
 
@@ -172,19 +178,19 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     require(by.id != row.winner_id, seat_rules.OWN_ELECTION)
     assert row.winner_id is not None
     row.certified_by = by.id
-    journal.move(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)
+    journal.apply_transition(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     standing = seat_queries.candidates(row.id)
     name = next(c.name for c in standing if c.row.person_id == row.winner_id)
     of_seat(
         "seat.result",
-        say(CERTIFIED, number=seat.number, seat=seat.name, name=name),
+        build_message(CERTIFIED, number=seat.number, seat=seat.name, name=name),
         place,
         seat,
         now,
         **_counts(row, standing),
-        certified_by=person(by.name),
-        winner=person(name),
+        certified_by=mark_person_name(by.name),
+        winner=mark_person_name(name),
     )
     vacancy = seat_queries.open_vacancy(seat.id)
     today = now.astimezone(ZONE).date()
@@ -209,16 +215,16 @@ def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) 
     own = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
     require(all(c.row.person_id != by.id for c in standing), own)
     row.reason = reason
-    journal.move(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
+    journal.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     of_seat(
         "seat.by_election_void",
-        say(VOID, number=seat.number, seat=seat.name, reason=reason),
+        build_message(VOID, number=seat.number, seat=seat.name, reason=reason),
         place,
         seat,
         now,
         **_counts(row, standing),
-        reason=said(reason),
+        reason=mark_user_text(reason),
     )
 
 
@@ -226,7 +232,8 @@ def _counts(row: ByElection, standing: Sequence[Standing]) -> dict[str, object]:
     return {
         "chosen": row.how,
         "counts": [
-            {"number": c.row.number, "person": person(c.name), "votes": c.row.votes} for c in standing
+            {"number": c.row.number, "person": mark_person_name(c.name), "votes": c.row.votes}
+            for c in standing
         ],
         "entitled": row.entitled,
         "held_on": row.held_on.isoformat(),

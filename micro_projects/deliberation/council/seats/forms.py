@@ -22,7 +22,7 @@ from micro_projects.deliberation.council.recusals import interest_rules
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.text import adds_nothing
-from micro_projects.web.forms import Form, ValidationError, at_most, narrow, required
+from micro_projects.web.forms import Form, ValidationError, at_most, required, to_half_width
 
 
 def _named(typed: str | None) -> str | None:
@@ -106,7 +106,7 @@ class Count(Form):
         _l("公开号码"),
         [Optional(), at_most(64)],
         description=_l("当众掷六次骰子，依次记下点数。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     submit = SubmitField(_l("录入结果"))
 
@@ -136,7 +136,7 @@ class DeclareInterest(Form):
         _l("单位的统一社会信用代码"),
         [Optional(), at_most(18)],
         description=_l("填了以后，这家单位承接的项目由程序提醒您回避。"),
-        filters=[narrow, _named],
+        filters=[to_half_width, _named],
     )
     relation = StringField(
         _l("亲属关系（会公开）"), [Optional(), at_most(20)], description=_l("例如：父亲、妹妹、女婿。")
@@ -146,7 +146,7 @@ class DeclareInterest(Form):
         _l("亲属的名册编号（不公开）"),
         [Optional(), at_most(40)],
         description=_l("在本社区名册上的，可以到服务窗口查编号；他提的提案，程序会提醒您回避。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     since_on = DateField(
         _l("起始日期"), [Optional()], description=_l("不填，或者填了以后的日子，都从今天算起。")

@@ -20,14 +20,14 @@ from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
 from micro_projects.deliberation.council.seats.writing import filled, note_vacancy, of_seat
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 SEATED = N_("%(name)s担任居民议事会第%(number)d席（%(seat)s）成员，任期从%(since)s开始。")
 LEFT = {
@@ -70,25 +70,31 @@ def seat_member(
     require(until_on is None or until_on > from_on, TERM_OF_NO_DAY)
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
     require(not seat_queries.sits(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
-    holding = people_actions.hold(by, place.id, person_id, "council_member", from_on, until_on, now)
+    holding = people_actions.add_role_holding(
+        by, place.id, person_id, "council_member", from_on, until_on, now
+    )
     db.session.flush()
     member = CouncilMember(
         holding_id=holding.id, person_id=person_id, place_id=place.id, seat_id=seat.id, chosen=chosen
     )
     db.session.add(member)
     db.session.flush()
-    journal.write(by, "council.add_member", None, now, person=person_id, place=place.id, seat=seat.number)
+    journal.write_audit_entry(
+        by, "council.add_member", None, now, person=person_id, place=place.id, seat=seat.number
+    )
     filled(seat, from_on, now)
     name = people_actions.name_in_full(person_id)
     of_seat(
         "member.seated",
-        say(SEATED, name=name, number=seat.number, seat=seat.name, since={"day": from_on.isoformat()}),
+        build_message(
+            SEATED, name=name, number=seat.number, seat=seat.name, since={"day": from_on.isoformat()}
+        ),
         place,
         seat,
         now,
         chosen=chosen,
         from_on=from_on.isoformat(),
-        person=person(name),
+        person=mark_person_name(name),
         until_on=until_on.isoformat() if until_on else None,
     )
     return member
@@ -114,13 +120,13 @@ def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
 
 
 def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: datetime) -> None:
-    holding = found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
+    holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, TERM_OF_NO_DAY)
     if last := member_queries.last_attended(place.id, person_id):  # its base is the members of its day
         first = queries.day_of(last) + timedelta(days=last.ended_at is not None)
         require(on >= first, seat_rules.LEFT_BEFORE_SESSION, session=last.code)
     holding.until_on = on
-    journal.write(by, "council.end_member", None, now, person=person_id, place=place.id, why=why)
+    journal.write_audit_entry(by, "council.end_member", None, now, person=person_id, place=place.id, why=why)
     calls.emit("role_ended", "person", holding, now)
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
@@ -134,12 +140,12 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
     name = people_queries.names([person_id])[person_id]
     of_seat(
         "member.left",
-        say(LEFT[why], name=name, number=seat.number, seat=seat.name),
+        build_message(LEFT[why], name=name, number=seat.number, seat=seat.name),
         place,
         seat,
         now,
         last_on=on.isoformat(),
-        person=person(name),
+        person=mark_person_name(name),
         why=why,
     )
     followed = seat_queries.sits(seat.id, on, None)

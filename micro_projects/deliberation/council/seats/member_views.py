@@ -19,10 +19,10 @@ from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.forms import AddMember, EndMember, Resign
 from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
@@ -37,7 +37,7 @@ def today() -> date:
 @allow("council.read")
 def members(place: str) -> Any:
     """Who sits in the council; a member first reads from what they stand aside next."""
-    community, who = places.community(place), me_or_none()
+    community, who = places.community(place), get_actor_or_none()
     listed = queries.members(community.id, today())
     seats = seat_queries.seats(community.id, today())
     return render_template(
@@ -59,7 +59,7 @@ def members(place: str) -> Any:
 
 
 def _require(act_name: str, place: Place) -> None:
-    require(may(me(), act_name, place.id, place.path), NOT_ALLOWED)
+    require(may(get_actor(), act_name, place.id, place.path), NOT_ALLOWED)
 
 
 def _add_form(place: Place) -> AddMember:
@@ -92,9 +92,9 @@ def add_member_post(place: str) -> Any:
     form = _add_form(community)
 
     def do(at: datetime) -> Any:
-        account = found(people.account(form.login.data), refusals.NO_ACCOUNT)
+        account = require_found(people.account(form.login.data), refusals.NO_ACCOUNT)
         member_actions.add_member(
-            me(),
+            get_actor(),
             community,
             account.person_id,
             seat_queries.seat(community.id, int(form.seat.data)),
@@ -114,7 +114,7 @@ def add_member_post(place: str) -> Any:
 
 
 def _page(template: str, place: Place, form: Any, refused: Refused | None = None, **more: Any) -> str:
-    extra = lines(refused) if refused else None
+    extra = format_refusal_lines(refused) if refused else None
     return render_template(
         f"deliberation/council/seats/{template}.html", place=place, form=form, extra=extra, **more
     )
@@ -127,11 +127,11 @@ def end_member(place: str, token: str) -> Any:
     community, form = places.community(place), EndMember()
     _require("council.end_member", community)
     listed = queries.members(community.id, today())
-    member = found(next((m for m in listed if m.token == token), None), refusals.NO_SUCH_MEMBER)
+    member = require_found(next((m for m in listed if m.token == token), None), refusals.NO_SUCH_MEMBER)
     return handle_form(
         form,
         lambda at: member_actions.end_member(
-            me(), community, member.person_id, form.on.data, at, why=form.why.data
+            get_actor(), community, member.person_id, form.on.data, at, why=form.why.data
         ),
         lambda refused: _page("end_member", community, form, refused, member=member),
         url_for("council.members", place=place),
@@ -147,7 +147,7 @@ def resign(place: str) -> Any:
     _require("council.resign", community)
     return handle_form(
         form,
-        lambda at: member_actions.resign(me(), community, form.on.data, at),
+        lambda at: member_actions.resign(get_actor(), community, form.on.data, at),
         lambda refused: _page("resign", community, form, refused),
         url_for("council.members", place=place),
         within=publish,

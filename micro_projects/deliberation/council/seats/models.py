@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
@@ -117,7 +117,7 @@ class ByElection(HasState, Base):
     reason: Mapped[str] = mapped_column(default="")
     """Why it is void."""
     reason_told: Mapped[str] = column_property(
-        telling.told_among(reason, "seat.by_election_void", LogEntry.place_id == place_id)
+        telling.redact_column_among(reason, "seat.by_election_void", LogEntry.place_id == place_id)
     )
 
 
@@ -133,10 +133,10 @@ class Candidate(Base):
     votes: Mapped[int | None]
 
 
-only_steps("by_election", BY_ELECTION)
+enforce_transitions("by_election", BY_ELECTION)
 for table in ("council_seat", "council_member", "seat_vacancy", "by_election", "by_election_candidate"):
     never_deleted(table)
-guard(
+add_check_trigger(
     "council_seat_fixed",
     "council_seat",
     when="UPDATE",
@@ -145,7 +145,7 @@ guard(
         "OR COALESCE(NEW.grid_id, 0) <> COALESCE(OLD.grid_id, 0) OR NEW.from_on <> OLD.from_on"
     ),
 )
-guard(
+add_check_trigger(
     "council_member_fixed",
     "council_member",
     when="UPDATE",
@@ -160,7 +160,7 @@ _OVERLAPS = (
     "h.from_on < COALESCE({until}, '9999-12-31') AND {since} < COALESCE(h.until_on, '9999-12-31') "
     "AND (h.until_on IS NULL OR h.until_on > h.from_on)"
 )
-guard(
+add_check_trigger(
     "council_member_one_sitting",
     "council_member",
     when="INSERT",
@@ -172,7 +172,7 @@ guard(
         + ")"
     ),
 )
-guard(
+add_check_trigger(
     "role_holding_one_sitting",
     "role_holding",
     when="UPDATE",
@@ -184,7 +184,7 @@ guard(
         + ")"
     ),
 )
-guard(
+add_check_trigger(
     "council_member_of_holding",
     "council_member",
     when="INSERT",
@@ -194,7 +194,7 @@ guard(
         "AND h.place_id = NEW.place_id AND s.id = NEW.seat_id)"
     ),
 )
-guard(
+add_check_trigger(
     "seat_vacancy_fixed",
     "seat_vacancy",
     when="UPDATE",
@@ -207,7 +207,7 @@ _VOTES = (
     "(SELECT {what} FROM by_election_candidate c "
     "WHERE c.by_election_id = NEW.id AND c.person_id {is_} NEW.winner_id)"
 )
-guard(
+add_check_trigger(
     "by_election_result",
     "by_election",
     when="UPDATE",
@@ -220,7 +220,7 @@ guard(
         + ", 0)))) OR (NEW.state = 'certified' AND (NEW.certified_by IS NULL OR NEW.winner_id IS NULL))"
     ),
 )
-guard(
+add_check_trigger(
     "by_election_fixed",
     "by_election",
     when="UPDATE",
@@ -232,7 +232,7 @@ guard(
         "OR COALESCE(NEW.took_part, 0) <> COALESCE(OLD.took_part, 0)))"
     ),
 )
-guard(
+add_check_trigger(
     "by_election_candidate_fixed",
     "by_election_candidate",
     when="UPDATE",

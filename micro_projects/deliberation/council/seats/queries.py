@@ -23,7 +23,7 @@ from micro_projects.deliberation.council.seats.models import (
 )
 from micro_projects.deliberation.council.seats.rules import LATEST, NO_BY_ELECTION, NO_SEAT
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
@@ -44,7 +44,7 @@ def _select_seats(place_id: int, on: date) -> Select[CouncilSeat]:
 def seat(place_id: int, number: int) -> CouncilSeat:
     """One seat; refused (404) when there is none."""
     query = select(CouncilSeat).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
-    return found(db.session.scalar(query), NO_SEAT)
+    return require_found(db.session.scalar(query), NO_SEAT)
 
 
 def number_taken(place_id: int, number: int) -> bool:
@@ -243,7 +243,7 @@ def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
 def by_election(place_id: int, by_election_id: int) -> ByElection:
     """One by-election; refused (404) when there is none."""
     row = db.session.get(ByElection, by_election_id)
-    return found(row if row and row.place_id == place_id else None, NO_BY_ELECTION)
+    return require_found(row if row and row.place_id == place_id else None, NO_BY_ELECTION)
 
 
 def running(vacancy_id: int) -> ByElection | None:

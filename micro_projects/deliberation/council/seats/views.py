@@ -19,14 +19,14 @@ from micro_projects.deliberation.council.seats.forms import AddSeat, Announce, C
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.seats.models import ByElection
 from micro_projects.deliberation.council.sessions import rules
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.converters import as_typed, whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.converters import as_typed, parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import named
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.formatting import get_place_name
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -38,10 +38,10 @@ def council_seat(place: str, number: int) -> Any:
 
 
 def _seat_page(place: Place, number: int, **more: Any) -> str:
-    seat, who = seat_queries.seat(place.id, number), me_or_none()
+    seat, who = seat_queries.seat(place.id, number), get_actor_or_none()
     elections = seat_queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
-    shows(latest.id if latest else 0)
+    record_version(latest.id if latest else 0)
     return render_template(
         "deliberation/council/seats/council_seat.html",
         place=place,
@@ -69,16 +69,22 @@ def _seat_page(place: Place, number: int, **more: Any) -> str:
 def add_seat(place: str) -> Any:
     """Make a seat."""
     community, form = places.community(place), AddSeat()
-    require(may(me(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
     grids = {grid.code: grid for grid in places.grids(community.id)}
-    form.grid.choices = [SelectChoice("", ""), *(SelectChoice(code, named(g)) for code, g in grids.items())]
+    form.grid.choices = [
+        SelectChoice("", ""),
+        *(SelectChoice(code, get_place_name(g)) for code, g in grids.items()),
+    ]
     grid = grids.get(form.grid.data or "") if form.kind.data == "grid" else None
     values = (form.number.data, form.kind.data, form.name.data, grid, form.from_on.data)
     return handle_form(
         form,
-        lambda at: seat_actions.add_seat(me(), community, *values, at),
+        lambda at: seat_actions.add_seat(get_actor(), community, *values, at),
         lambda refused: render_template(
-            "deliberation/council/seats/add_seat.html", place=community, form=form, extra=lines(refused)
+            "deliberation/council/seats/add_seat.html",
+            place=community,
+            form=form,
+            extra=format_refusal_lines(refused),
         ),
         url_for("council.members", place=place),
         within=publish,
@@ -90,12 +96,12 @@ def add_seat(place: str) -> Any:
 def announce(place: str, number: int) -> Any:
     """Announce a by-election."""
     community, form = places.community(place), Announce()
-    require(may(me(), "seat.announce", community.id, community.path), NOT_ALLOWED)
+    require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
     seat = seat_queries.seat(community.id, number)
 
     def do(at: datetime) -> None:
         said = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
-        seat_election_actions.announce(me(), community, seat, *said, at)
+        seat_election_actions.announce(get_actor(), community, seat, *said, at)
 
     def page(refused: Refused | None) -> str:
         return render_template(
@@ -103,7 +109,7 @@ def announce(place: str, number: int) -> Any:
             place=community,
             seat=seat,
             form=form,
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
         )
 
     return handle_form(form, do, page, lambda _done: _back(place, number), within=publish)
@@ -125,9 +131,9 @@ def _latest(place: Place, number: int) -> ByElection:
 def _votes() -> dict[int, int]:
     """By candidate's number. What cannot be read is not nought: another would be elected."""
     return {
-        candidate: found(as_typed(typed), seat_rules.VOTES_UNREAD, number=candidate)
+        candidate: require_found(as_typed(typed), seat_rules.VOTES_UNREAD, number=candidate)
         for name, typed in request.form.items()
-        if name.startswith("votes-") and (candidate := whole(name[6:])) is not None
+        if name.startswith("votes-") and (candidate := parse_integer(name[6:])) is not None
     }
 
 
@@ -139,7 +145,7 @@ def count(place: str, number: int) -> Any:
     return handle_form(
         form,
         lambda at: seat_election_actions.count(
-            me(),
+            get_actor(),
             community,
             _latest(community, number),
             form.entitled.data or 0,
@@ -148,7 +154,7 @@ def count(place: str, number: int) -> Any:
             form.lot_number.data or "",
             at,
         ),
-        lambda refused: _seat_page(community, number, count=form, extra=lines(refused)),
+        lambda refused: _seat_page(community, number, count=form, extra=format_refusal_lines(refused)),
         lambda _: _back(place, number),
         within=publish,
     )
@@ -161,8 +167,8 @@ def certify(place: str, number: int) -> Any:
     community = places.community(place)
     return handle_form(
         None,
-        lambda at: seat_election_actions.certify(me(), community, _latest(community, number), at),
-        lambda refused: _seat_page(community, number, extra=lines(refused)),
+        lambda at: seat_election_actions.certify(get_actor(), community, _latest(community, number), at),
+        lambda refused: _seat_page(community, number, extra=format_refusal_lines(refused)),
         lambda _: _back(place, number),
         within=publish,
     )
@@ -187,12 +193,12 @@ def _void(place: str, number: int) -> Any:
 
     def do(at: datetime) -> Any:
         row = _latest(community, number)
-        seat_election_actions.void(me(), community, row, form.reason.data, at)
+        seat_election_actions.void(get_actor(), community, row, form.reason.data, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _seat_page(community, number, void=form, extra=lines(refused)),
+        lambda refused: _seat_page(community, number, void=form, extra=format_refusal_lines(refused)),
         lambda _: _back(place, number),
         within=publish,
     )

@@ -15,7 +15,7 @@ from micro_projects.disclosure.log.disclosing import disclose, has_log
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 VACANT = N_("居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选应在%(due)s前完成。")
 
@@ -38,11 +38,11 @@ def note_vacancy(
     row = Vacancy(seat_id=seat.id, since_on=since, due_on=until, early=early, noted_at=now)
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "seat.vacant", None, now, seat=seat.number, place=place.id)
+    journal.write_audit_entry(by, "seat.vacant", None, now, seat=seat.number, place=place.id)
     days = {"since": {"day": since.isoformat()}, "due": {"day": until.isoformat()}}
     of_seat(
         "seat.vacant",
-        say(VACANT, number=seat.number, seat=seat.name, **days),
+        build_message(VACANT, number=seat.number, seat=seat.name, **days),
         place,
         seat,
         now,

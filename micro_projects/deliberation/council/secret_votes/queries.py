@@ -7,7 +7,7 @@ from datetime import datetime
 from sqlalchemy import select
 
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.rules import WINDOW, wait
+from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.deliberation.council.secret_votes import keys as secret_keys
 from micro_projects.deliberation.council.sessions.models import Motion, SecretSlip, SecretVote
 from micro_projects.extensions import db
@@ -54,4 +54,4 @@ def attempt_key(session_code: str) -> bytes:
 
 def minutes_to_wait(session_code: str, at: datetime) -> int:
     """How long wrong codes have to wait; a right one never does."""
-    return wait(people.attempts([attempt_key(session_code)], at - WINDOW), at, TRIES)
+    return compute_wait_minutes(people.attempts([attempt_key(session_code)], at - WINDOW), at, TRIES)

@@ -17,10 +17,10 @@ from micro_projects.deliberation.council.sessions import queries, rules, wording
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import lines
-from micro_projects.web.secret_flash import by_browser, hand, handed
-from micro_projects.web.transactions import act, counting
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
+from micro_projects.web.transactions import begin_attempt, begin_write
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/slips")
@@ -30,14 +30,14 @@ def give_slip(code: str, number: int) -> Any:
     session, people = queries.session(code), ticked()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
-    with act() as at:
+    with begin_write() as at:
         names = member_queries.names_in(session)
         given = [
-            (names.get(p, ""), secret_actions.give_slip(me(), session, motion, p, at))
+            (names.get(p, ""), secret_actions.give_slip(get_actor(), session, motion, p, at))
             for p in dict.fromkeys(people)
         ]
     here = url_for("council.slips", code=code, number=number)
-    hand(here, given, at)
+    store_secret(here, given, at)
     return _unkept(redirect(here, 303) if by_browser() else slips(code, number))
 
 
@@ -45,7 +45,7 @@ def give_slip(code: str, number: int) -> Any:
 @allow("motion.give_slip")
 def slips(code: str, number: int) -> Any:
     """The codes that were just given, for a quarter of an hour; the same when the page is loaded again."""
-    given = handed(url_for("council.slips", code=code, number=number), now())
+    given = read_secret(url_for("council.slips", code=code, number=number), now())
     if given is None:
         return redirect(url_for("council.chair", code=code), 303)
     session = queries.session(code)
@@ -55,7 +55,7 @@ def slips(code: str, number: int) -> Any:
         session=session,
         motion=motion,
         slips=given,
-        shown=wording.shown,
+        shown=wording.format_stored_message,
     )
     return _unkept(Response(page))
 
@@ -74,7 +74,7 @@ def _tablet(code: str, errors: list[str] | None = None, status: int = 200) -> Re
         session=session,
         place=place,
         motion=secret_queries.running(session.id),
-        shown=wording.shown,
+        shown=wording.format_stored_message,
         start=url_for("council.tablet", code=code),
         done="done" in request.args,
         errors=errors or [],
@@ -89,17 +89,17 @@ def tablet_vote(code: str) -> Any:
     session = queries.session(code)
     try:
         choice = chosen("choice", rules.VOTES)
-        typed = base32.plain(request.form.get("code", "")[:40])
-        require(base32.is_whole(typed, secret_actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
+        typed = base32.normalize_code(request.form.get("code", "")[:40])
+        require(base32.is_valid_code(typed, secret_actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
         motion = secret_queries.running(session.id)
         require(motion is not None, vote_refusals.NOTHING_SECRET)
         assert motion is not None
         if secret_queries.slip(motion.id, typed) is None:
             raise _unknown(code)
-        with act() as at:
+        with begin_write() as at:
             secret_actions.vote_by_slip(secret_actions.VISITOR, session, motion, typed, choice, at)
     except Refused as refused:
-        return _tablet(code, lines(refused), refused.refusal.status)
+        return _tablet(code, format_refusal_lines(refused), refused.refusal.status)
     return _unkept(redirect(url_for("council.tablet", code=code, done=1), 303))
 
 
@@ -108,7 +108,7 @@ def _unknown(code: str) -> Refused:
     minutes = secret_queries.minutes_to_wait(code, now())
     if minutes:
         return Refused(vote_refusals.SLIP_WAIT, minutes=minutes)
-    with counting() as at:
+    with begin_attempt() as at:
         secret_actions.note_wrong(secret_actions.VISITOR, code, at)
     return Refused(vote_refusals.NO_SLIP)
 

@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.motions.vote_leaving import has_voted_now, lapse, take_back_vote
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     Attendance,
@@ -33,7 +33,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import AgendaDue, Sentence, say
+from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 ADJOURNED = N_(
     "居民议事会会议%(session)s因人数不足休会：应到%(base)d人，法定人数%(needed)d人，到会%(present)d人；"
@@ -82,8 +82,15 @@ def new_item(
 def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaItem:
     """An item that a member's own motion opens in the session."""
     committee_limits.require_within(session, [(rules.FREE, None)])
-    number = 1 + max((i.number for i in halls.hall(session).items), default=0)
-    item = new_item(session, number, now, rules.FREE, say(TOPIC, topic=topic), say(AS_TYPED, text=topic))
+    number = 1 + max((i.number for i in halls.load_session_state(session).items), default=0)
+    item = new_item(
+        session,
+        number,
+        now,
+        rules.FREE,
+        build_message(TOPIC, topic=topic),
+        build_message(AS_TYPED, text=topic),
+    )
     db.session.add(item)
     db.session.flush()
     return item
@@ -95,7 +102,7 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     permit(by, "session.begin", session.place_id, session.path)
     require(rules.may_check_in(now, session.starts_at), refusals.TOO_EARLY, starts=session.starts_at)
     committee_limits.require_runs(session, queries.day_of(session))
-    journal.move(session, rules.SESSION, "check_in", by=by, at=now)
+    journal.apply_transition(session, rules.SESSION, "check_in", by=by, at=now)
 
 
 def check_in(by: Actor, session: CouncilSession, person_id: int, channel: str, now: datetime) -> None:
@@ -110,7 +117,7 @@ def check_in_all(
     """The same for all who are ticked at one press."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
-    hall, chairs = halls.hall(session), queries.chairs(by, session)
+    hall, chairs = halls.load_session_state(session), queries.chairs(by, session)
     for person_id in dict.fromkeys(people):
         require(chairs or (by.id == person_id and channel == "online"), refusals.ONLINE_ONLY)
         record_presence(by, hall, person_id, channel, now)
@@ -122,13 +129,13 @@ def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], n
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session), refusals.ONLINE_ONLY)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     for person in dict.fromkeys(people):
         if person not in hall.here:
             record_presence(by, hall, person, "in_person", now)
 
 
-def record_presence(by: Actor, hall: Hall, person_id: int, channel: str, now: datetime) -> None:
+def record_presence(by: Actor, hall: SessionState, person_id: int, channel: str, now: datetime) -> None:
     """A member is here, by a channel: at the door (door_actions), by the moderator's word, or online."""
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.here, refusals.ALREADY_HERE)
@@ -142,7 +149,9 @@ def record_presence(by: Actor, hall: Hall, person_id: int, channel: str, now: da
             entered_by=by.id,
         )
     )
-    journal.write(by, "session.check_in", hall.session.ref, now, person=person_id, channel=channel)
+    journal.write_audit_entry(
+        by, "session.check_in", hall.session.ref, now, person=person_id, channel=channel
+    )
 
 
 @in_session
@@ -151,23 +160,23 @@ def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> 
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(person_id in hall.here, refusals.NOT_HERE)
     require(by.id == person_id or not has_voted_now(hall, person_id), vote_refusals.VOTED_NOW)
     take_back_vote(hall, person_id)
     hall.here[person_id].left_at = now
     db.session.flush()
-    journal.write(by, "session.leave", session.ref, now, person=person_id)
+    journal.write_audit_entry(by, "session.leave", session.ref, now, person=person_id)
 
 
-def without_former_members(hall: Hall, now: datetime) -> Hall:
+def without_former_members(hall: SessionState, now: datetime) -> SessionState:
     """The hall once those whose term was ended during the session have left it, with their vote."""
     former = [a for a in hall.attendance if a.left_at is None and a.person_id not in hall.names]
     for attendance in former:
         take_back_vote(hall, attendance.person_id)
         attendance.left_at = now
     db.session.flush()
-    return halls.hall(hall.session) if former else hall
+    return halls.load_session_state(hall.session) if former else hall
 
 
 @in_session
@@ -176,11 +185,13 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
     permit(by, "session.open", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
     committee_limits.require_runs(session, queries.day_of(session))
-    count = halls.hall(session).count()
+    count = halls.load_session_state(session).count()
     require(count.met, refusals.NO_QUORUM, **count._asdict())
     note_count(session, "opening", count, now)
     session.chair_id, session.opened_at = by.id, now
-    journal.move(session, rules.SESSION, "open", by=by, at=now, present=count.present, base=count.base)
+    journal.apply_transition(
+        session, rules.SESSION, "open", by=by, at=now, present=count.present, base=count.base
+    )
 
 
 def note_count(
@@ -198,13 +209,13 @@ def put_off(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime)
     """Leave an item for the next session: its motions lapse."""
     permit(by, "item.put_off", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     watched = hall.voting is not None and hall.voting.item_id == item.id and hall.voting.form != "secret"
     require(not watched, refusals.VOTE_RUNNING)  # nobody stops a vote whose course they see and dislike
     leave_item(by, hall, item, now)
 
 
-def leave_item(by: Actor, hall: Hall, item: AgendaItem, now: datetime) -> None:
+def leave_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> None:
     """An item that is not decided stays for the next session."""
     _leave(by, hall, [item], now)
 
@@ -214,7 +225,7 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
     """Close the session with a last head count, and draft its minutes; False: adjourned, the quorum was gone."""
     permit(by, "session.close", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(hall.voting is None, refusals.VOTE_RUNNING)
     count = hall.count()
     if not count.met:
@@ -223,7 +234,9 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
     note_count(session, "closing", count, now)
     session.ended_at = now
     _leave_rest(by, hall, now)
-    journal.move(session, rules.SESSION, "close", by=by, at=now, present=count.present, base=count.base)
+    journal.apply_transition(
+        session, rules.SESSION, "close", by=by, at=now, present=count.present, base=count.base
+    )
     minutes_actions.draft(by, session, now)
     return True
 
@@ -233,7 +246,7 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
     """The moderator says that too few are here; refused while the quorum is."""
     permit(by, "session.adjourn", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(not hall.count().met, refusals.HAS_QUORUM)
     end_without_quorum(by, session, hall, now)
 
@@ -242,21 +255,21 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
 def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None:
     """The clock: a session that nobody opened, or nobody closed, a day after its time."""
     permit(by, "session.adjourn_forgotten", session.place_id, session.path)
-    end_without_quorum(by, session, halls.hall(session), now)
+    end_without_quorum(by, session, halls.load_session_state(session), now)
 
 
 @in_session
 def adjourn_unrecalled(by: Actor, session: CouncilSession, now: datetime) -> None:
     """The clock: nobody came back within the pack's minutes after the quorum was lost."""
     permit(by, "session.adjourn_unrecalled", session.place_id, session.path)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     lost = session.quorum_lost_at
     waited = lost is not None and now - lost >= timedelta(minutes=session.recall_minutes)
     require(session.state == "open" and waited and not hall.count().met, live_refusals.WITHIN_RECALL)
     end_without_quorum(by, session, hall, now)
 
 
-def end_without_quorum(by: Actor, session: CouncilSession, hall: Hall, now: datetime) -> None:
+def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, now: datetime) -> None:
     """The session adjourns by itself; what was decided before stands, the rest waits for the next."""
     opened = session.opened_at is not None
     count = hall.count()
@@ -265,13 +278,15 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: Hall, now: date
     _leave_rest(by, hall, now)
     session.ended_at = now
     session.without_quorum = not (count.met or hall.decisive())
-    journal.move(session, rules.SESSION, "adjourn", by=by, at=now, present=count.present, base=count.base)
+    journal.apply_transition(
+        session, rules.SESSION, "adjourn", by=by, at=now, present=count.present, base=count.base
+    )
     disclose_about(
         session,
         "session.adjourned",
-        say(LEFT_LYING, session=session.code)
+        build_message(LEFT_LYING, session=session.code)
         if count.met
-        else say(ADJOURNED, session=session.code, **count._asdict()),
+        else build_message(ADJOURNED, session=session.code, **count._asdict()),
         now,
         {**count._asdict(), "decided": len(hall.decisive())},
     )
@@ -285,16 +300,16 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     """Two in a row without quorum: the sub-district may call a third."""
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
-    told = say(notifications.THIRD, place=place.name)
+    told = build_message(notifications.THIRD, place=place.name)
     form = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
-    inbox.send((o.person_id for o in officers), told, form, now, at_once=True)
+    inbox.send_notification((o.person_id for o in officers), told, form, now, at_once=True)
 
 
-def _leave_rest(by: Actor, hall: Hall, now: datetime) -> None:
+def _leave_rest(by: Actor, hall: SessionState, now: datetime) -> None:
     _leave(by, hall, [item for item in hall.items if item.state in ("waiting", "open")], now)
 
 
-def _leave(by: Actor, hall: Hall, items: Sequence[AgendaItem], now: datetime) -> None:
+def _leave(by: Actor, hall: SessionState, items: Sequence[AgendaItem], now: datetime) -> None:
     lapse(by, [motion for item in items for motion in hall.pending(item)], now)
     journal.move_each(items, rules.ITEM, "put_off", by=by, at=now)
 
@@ -303,5 +318,5 @@ def members_changed(holding: RoleHolding, now: datetime) -> None:
     """Somebody's seat began or ended while a session runs: its base is another, and who is no member has left it."""
     if holding.role == "council_member":
         for session in live_queries.running_in(holding.place_id):
-            without_former_members(halls.hall(session), now)
+            without_former_members(halls.load_session_state(session), now)
             settle(CLOCK_ACTOR, session, now)

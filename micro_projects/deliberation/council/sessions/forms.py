@@ -23,7 +23,7 @@ from micro_projects.deliberation.council.refusals import FOR_WHOM
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.refusal import require
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import Form, at_most, narrow, public, required
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers, required, to_half_width
 
 
 class AddMember(Form):
@@ -93,26 +93,26 @@ class Recuse(Form):
 
     item = HiddenField()
     member = HiddenField()
-    reason = StringField(_l("回避的原因（会公开，可以不写）"), [at_most(120), public])
+    reason = StringField(_l("回避的原因（会公开，可以不写）"), [at_most(120), reject_personal_numbers])
     submit = SubmitField(_l("登记回避"))
 
 
 class OutOfTurn(Form):
     """Why somebody speaks before whoever is first; empty when it is their turn."""
 
-    reason = StringField(_l("先请这位的理由（会公开）"), [at_most(120), public])
+    reason = StringField(_l("先请这位的理由（会公开）"), [at_most(120), reject_personal_numbers])
 
 
 class Ruling(Form):
     """What the chair rules on a point of order, and why."""
 
-    reason = StringField(_l("裁定的理由（会公开）"), [required(), at_most(120), public])
+    reason = StringField(_l("裁定的理由（会公开）"), [required(), at_most(120), reject_personal_numbers])
 
 
 class Said(Form):
     """What somebody said, in the chair's words."""
 
-    said = TextAreaField(_l("发言要点（写进纪要，选填）"), [at_most(600), public])
+    said = TextAreaField(_l("发言要点（写进纪要，选填）"), [at_most(600), reject_personal_numbers])
 
 
 class MoveSession(Form):
@@ -137,7 +137,7 @@ class Move(Form):
 
     text = TextAreaField(
         _l("动议内容"),
-        [required(), at_most(400), public],
+        [required(), at_most(400), reject_personal_numbers],
         description=_l("附议后文字不能再改。"),
         render_kw={"rows": 3},
     )
@@ -149,7 +149,7 @@ class NameLot(Form):
 
     source = StringField(
         _l("公开号码来源"),
-        [at_most(120), public],
+        [at_most(120), reject_personal_numbers],
         description=_l("不写就是：会场当众掷六次骰子，依次记下点数。也可以写某一期尚未开奖的彩票。"),
     )
     due_at = DateTimeLocalField(
@@ -173,7 +173,7 @@ class Number(Form):
         _l("公开号码"),
         [required(), at_most(64)],
         render_kw={"inputmode": "numeric", "autocomplete": "off"},
-        filters=[narrow],
+        filters=[to_half_width],
     )
     submit = SubmitField(_l("录入号码"))
 
@@ -182,14 +182,16 @@ class Suggest(Form):
     """A correction of one paragraph."""
 
     paragraph = IntegerField(_l("第几段"), [required()])
-    text = TextAreaField(_l("更正后的内容"), [required(), at_most(4000), public], render_kw={"rows": 8})
+    text = TextAreaField(
+        _l("更正后的内容"), [required(), at_most(4000), reject_personal_numbers], render_kw={"rows": 8}
+    )
     submit = SubmitField(_l("提出更正"))
 
 
 class DecideSuggestion(Form):
     """What the moderator says to a correction."""
 
-    note = StringField(_l("说明（不采纳时必填，会公开）"), [at_most(200), public])
+    note = StringField(_l("说明（不采纳时必填，会公开）"), [at_most(200), reject_personal_numbers])
 
 
 class OfficeDecision(Form):
@@ -202,12 +204,12 @@ class Topic(Form):
     """What a required session should be about."""
 
     by = HiddenField()
-    topic = StringField(_l("会议议题"), [required(), at_most(120), public])
+    topic = StringField(_l("会议议题"), [required(), at_most(120), reject_personal_numbers])
     entry = StringField(
         _l("居民的名册编号"),
         [at_most(40)],
         description=_l("在窗口代办时填写，见名册；本人办理不用填。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
     submit = SubmitField(_l("发起并联署"))
 
@@ -217,7 +219,10 @@ class Counter(Form):
 
     by = HiddenField()
     entry = StringField(
-        _l("居民的名册编号"), [at_most(40)], description=_l("请核对证件后填写，见名册。"), filters=[narrow]
+        _l("居民的名册编号"),
+        [at_most(40)],
+        description=_l("请核对证件后填写，见名册。"),
+        filters=[to_half_width],
     )
 
     def whom(self) -> str:

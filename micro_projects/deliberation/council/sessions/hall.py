@@ -32,7 +32,7 @@ from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.deliberation.council.sessions.rules import Count
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.extensions import db
-from micro_projects.web.i18n.messages import fill
+from micro_projects.web.i18n.messages import format_message
 
 PENDING = ("moved", "seconded", "voting")
 DECISIVE = ("main", "defer", "refer")
@@ -66,7 +66,7 @@ class Spoke(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Hall:
+class SessionState:
     """One session with its members, attendance, items, recusals, motions, votes."""
 
     session: CouncilSession
@@ -263,10 +263,10 @@ def choice_of(motion: Motion) -> str | None:
 
 def typed_text(motion: Motion) -> str:
     """The Chinese text of a motion, as it was hashed."""
-    return fill(motion.text, json.loads(motion.text_facts), "zh")
+    return format_message(motion.text, json.loads(motion.text_facts), "zh")
 
 
-def hall(session: CouncilSession) -> Hall:
+def load_session_state(session: CouncilSession) -> SessionState:
     """Read the hall of a session: members, attendance, items, recusals, motions, votes."""
     items = db.session.scalars(*_items(session.id)).all()
     motions = db.session.scalars(*_motions(session.id)).all()
@@ -274,7 +274,7 @@ def hall(session: CouncilSession) -> Hall:
     names = {m.person_id: m.name for m in members}
     attendance = list(queries.attendance(session.id))
     former = sorted({a.person_id for a in attendance} - names.keys())
-    return Hall(
+    return SessionState(
         session,
         members,
         attendance,
@@ -286,11 +286,11 @@ def hall(session: CouncilSession) -> Hall:
     )
 
 
-def as_called(session: CouncilSession, items: list[AgendaItem]) -> Hall:
+def as_called(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
     """The same in the act that calls it with this agenda: nobody has come, moved or voted yet."""
     members = member_queries.members_of(session)
     names = {m.person_id: m.name for m in members}
-    return Hall(session, members, [], items, _recusals(session.id, names), [], {})
+    return SessionState(session, members, [], items, _recusals(session.id, names), [], {})
 
 
 @built_once

@@ -7,7 +7,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.deliberation.council.apologies import models as apology_models
 from micro_projects.deliberation.council.committee import models as committee_models
 from micro_projects.deliberation.council.live import models as live_models
@@ -113,7 +113,7 @@ class CouncilSession(IsSubject, HasState, Base):
     @declared_attr
     def cancelled_reason_told(cls) -> Mapped[str]:
         """For its page: not once it is withheld from the log."""
-        why = telling.told(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
+        why = telling.redact_column(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
         return column_property(why, deferred=True)
 
 
@@ -190,13 +190,13 @@ for table, machine in (
     ("council_session", rules.SESSION),
     ("agenda_item", rules.ITEM),
 ):
-    only_steps(table, machine)
+    enforce_transitions(table, machine)
     never_deleted(table)
 for table in ("attendance", "recusal"):
     never_deleted(table)
 append_only("quorum_check")
 
-guard(
+add_check_trigger(
     "agenda_item_frozen",
     "agenda_item",
     when="UPDATE",
@@ -206,7 +206,7 @@ guard(
         "OR COALESCE(NEW.subject_id, 0) <> COALESCE(OLD.subject_id, 0)"
     ),
 )
-guard(
+add_check_trigger(
     "council_session_opened",
     "council_session",
     when="UPDATE",
@@ -216,4 +216,4 @@ guard(
         "WHERE q.session_id = NEW.id AND q.occasion = 'opening' AND q.present >= q.needed)"
     ),
 )
-guard("recusal_fixed", "recusal", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
+add_check_trigger("recusal_fixed", "recusal", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")

@@ -42,7 +42,7 @@ from micro_projects.deliberation.council.sessions.requirement_queries import unm
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import told_apart
 from micro_projects.web.formatting import ZONE
@@ -94,7 +94,7 @@ def session(code: str) -> CouncilSession:
 
 def session_and_place(code: str) -> tuple[CouncilSession, Place]:
     """The session with its community, in one statement."""
-    row = found(db.session.execute(*statements.session_and_place(code)).first(), NO_SESSION)
+    row = require_found(db.session.execute(*statements.session_and_place(code)).first(), NO_SESSION)
     return row[0], row[1]
 
 
@@ -157,13 +157,13 @@ def live_items(
 def item(session_id: int, number: int) -> AgendaItem:
     """An item of a session; refused (404) when there is none."""
     query = select(AgendaItem).where(AgendaItem.session_id == session_id, AgendaItem.number == number)
-    return found(db.session.scalar(query), NO_ITEM)
+    return require_found(db.session.scalar(query), NO_ITEM)
 
 
 def motion(session_id: int, number: int) -> Motion:
     """A motion of a session; refused (404) when there is none."""
     row: Motion | None = db.session.scalar(*_motion(session_id, number))
-    return found(row, NO_ITEM)
+    return require_found(row, NO_ITEM)
 
 
 @built_once
@@ -323,7 +323,7 @@ def version(code: str) -> str:
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(SubjectRow.kind == "session", SubjectRow.code == code)
     )
-    row = found(db.session.execute(query).first(), NO_SESSION)
+    row = require_found(db.session.execute(query).first(), NO_SESSION)
     return hashlib.sha256("|".join(map(str, row)).encode()).hexdigest()[:16]
 
 

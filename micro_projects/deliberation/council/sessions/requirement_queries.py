@@ -8,7 +8,7 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, Select, func, select
 
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import (
@@ -81,12 +81,16 @@ def signatures(requirement_id: int) -> int:
 def requirements_overdue(now: datetime) -> Sequence[Requirement]:
     """Requirements reached, not met by their deadline, and not yet disclosed as overdue."""
     query = select(Requirement).where(
-        Requirement.state == fixed("reached"), Requirement.due_at <= now, Requirement.overdue_at.is_(None)
+        Requirement.state == inline_literal("reached"),
+        Requirement.due_at <= now,
+        Requirement.overdue_at.is_(None),
     )
     return db.session.scalars(query.order_by(Requirement.due_at)).all()
 
 
 def requirements_open(before: datetime) -> Sequence[Requirement]:
     """Requirements still collecting signatures that were started before an instant."""
-    query = select(Requirement).where(Requirement.state == fixed("open"), Requirement.started_at <= before)
+    query = select(Requirement).where(
+        Requirement.state == inline_literal("open"), Requirement.started_at <= before
+    )
     return db.session.scalars(query.order_by(Requirement.id)).all()

@@ -13,7 +13,7 @@ from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel import canonical
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import Sentence, fill
+from micro_projects.web.i18n.messages import Sentence, format_message
 
 
 def facts_of(sentence: Sentence) -> str:
@@ -21,14 +21,14 @@ def facts_of(sentence: Sentence) -> str:
     return canonical.dump(sentence.kept()).decode()
 
 
-def shown(msgid: str, facts: str) -> str:
+def format_stored_message(msgid: str, facts: str) -> str:
     """A kept sentence in the reader's language."""
-    return fill(_(msgid), json.loads(facts), language())
+    return format_message(_(msgid), json.loads(facts), language())
 
 
 def chinese(paragraph: Iterable[dict[str, Any]]) -> str:
     """The binding text of a paragraph of kept sentences."""
-    return "".join(fill(part["msgid"], _quotes(part["facts"], "zh"), "zh") for part in paragraph)
+    return "".join(format_message(part["msgid"], _quotes(part["facts"], "zh"), "zh") for part in paragraph)
 
 
 def _quotes(facts: dict[str, Any], lang: str) -> dict[str, Any]:
@@ -40,14 +40,16 @@ def _quote(value: Any, lang: str) -> Any:
     if not isinstance(value, dict) or "msgid" not in value:
         return value
     msgid = value["msgid"]
-    return fill(msgid if lang == "zh" else _(msgid), value["facts"], lang).rstrip("。.；;，,")  # zh only
+    return format_message(msgid if lang == "zh" else _(msgid), value["facts"], lang).rstrip(
+        "。.；;，,"
+    )  # zh only
 
 
 def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
     """A paragraph of kept sentences in the reader's language."""
     lang = language()
     parts = [(part["msgid"], _quotes(part["facts"], lang)) for part in paragraph]
-    return ("" if lang == "zh" else " ").join(fill(_(msgid), facts, lang) for msgid, facts in parts)
+    return ("" if lang == "zh" else " ").join(format_message(_(msgid), facts, lang) for msgid, facts in parts)
 
 
 def paragraphs_shown(minutes: Minutes) -> list[str]:
@@ -62,7 +64,7 @@ def kept(*sentences: Sentence) -> list[dict[str, Any]]:
 
 def sentence_shown(sentence: Sentence) -> str:
     """A sentence not kept yet, in the reader's language."""
-    return shown(sentence.msgid, facts_of(sentence))
+    return format_stored_message(sentence.msgid, facts_of(sentence))
 
 
 def standing(minutes: Minutes, drafted: bool) -> str:

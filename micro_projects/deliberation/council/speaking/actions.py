@@ -27,7 +27,7 @@ def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: date
     permit(by, "speech.ask", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     require(kind in speaking_rules.KINDS, refusals.WRONG_CHOICE)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(by.id == person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(person_id in hall.here, refusals.NOT_HERE)
     item = hall.current
@@ -58,7 +58,7 @@ def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: date
     )
     db.session.add(speech)
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by,
         "speech.ask",
         session.ref,
@@ -83,7 +83,7 @@ def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: d
     floor = speaking_queries.floor(session)
     interrupts = speech.kind == "point_of_order" and floor.now is not None and floor.now.kind == "speech"
     require(floor.now is None or interrupts, live_refusals.SOMEBODY_SPEAKS)
-    hall = halls.hall(session)
+    hall = halls.load_session_state(session)
     require(hall.voting is None or speech.kind == "point_of_order", live_refusals.NO_SPEECH_WHILE_VOTING)
     first = floor.waiting[0]
     in_turn = first.number == speech.number
@@ -94,7 +94,7 @@ def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: d
     speech.given_at = now
     speech.out_of_order_reason = "" if in_turn else reason
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "speech.give", session.ref, now, speech=speech.number, person=speech.person_id, in_turn=in_turn
     )
 
@@ -118,7 +118,7 @@ def write_down(by: Actor, session: CouncilSession, speech: Speech, said: str, no
     if said != speech.said:
         speech.said = said
         db.session.flush()
-        journal.write(by, "speech.write_down", session.ref, now, speech=speech.number)
+        journal.write_audit_entry(by, "speech.write_down", session.ref, now, speech=speech.number)
 
 
 @in_session
@@ -132,7 +132,7 @@ def rule_on(
     require(ruling in speaking_rules.RULINGS, live_refusals.RULING_MISSING)
     require(reason, live_refusals.RULING_NEEDS_REASON)
     speech.ruling, speech.ruling_reason = ruling, reason
-    journal.write(by, "speech.rule", session.ref, now, speech=speech.number, ruling=ruling)
+    journal.write_audit_entry(by, "speech.rule", session.ref, now, speech=speech.number, ruling=ruling)
     end_speech(by, session, speech, now)
 
 
@@ -144,4 +144,6 @@ def withdraw(by: Actor, session: CouncilSession, speech: Speech, now: datetime) 
     require(speech.given_at is None and speech.withdrawn_at is None, live_refusals.SPEECH_OVER)
     speech.withdrawn_at = now
     db.session.flush()
-    journal.write(by, "speech.withdraw", session.ref, now, speech=speech.number, person=speech.person_id)
+    journal.write_audit_entry(
+        by, "speech.withdraw", session.ref, now, speech=speech.number, person=speech.person_id
+    )

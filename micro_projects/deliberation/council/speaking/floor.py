@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.deliberation.council.sessions.hall import Hall
+from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
 
-def lapse(by: Actor, hall: Hall, floor: Floor, now: datetime) -> bool:
+def lapse(by: Actor, hall: SessionState, floor: Floor, now: datetime) -> bool:
     """After any act: who left, stands aside, or whose item is over has the floor no more, nor waits for it.
 
     While a roll is called nobody makes a speech; those who wait go on waiting.
@@ -35,7 +35,7 @@ def lapse(by: Actor, hall: Hall, floor: Floor, now: datetime) -> bool:
         if not goes_on(speech):
             speech.withdrawn_at = now
             db.session.flush()
-            journal.write(by, "speech.lapse", hall.session.ref, now, speech=speech.number)
+            journal.write_audit_entry(by, "speech.lapse", hall.session.ref, now, speech=speech.number)
             changed = True
     return changed
 
@@ -51,7 +51,7 @@ def end_speech(by: Actor, session: CouncilSession, speech: Speech, now: datetime
         if interrupted is not None:
             resume_speech(interrupted, now)
             db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by,
         "speech.end",
         session.ref,

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 _SPEAKING = "given_at IS NOT NULL AND ended_at IS NULL AND paused_at IS NULL"
@@ -89,7 +89,7 @@ class Speech(Base):
 
 never_deleted("speech")
 # Nobody asks but who is here, for an item that is open and from which they need not stand aside.
-guard(
+add_check_trigger(
     "speech_asked",
     "speech",
     when="INSERT",
@@ -101,7 +101,7 @@ guard(
         "OR EXISTS (SELECT 1 FROM recusal r WHERE r.item_id = NEW.item_id AND r.person_id = NEW.person_id)"
     ),
 )
-guard(
+add_check_trigger(
     "speech_kept",
     "speech",
     when="UPDATE",

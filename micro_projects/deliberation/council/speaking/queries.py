@@ -16,7 +16,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.speaking.models import Speech
 from micro_projects.deliberation.council.speaking.rules import Asked, in_order
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.formatting import ZONE
 
 
@@ -105,4 +105,4 @@ def spoken_before(session: CouncilSession) -> dict[int, int]:
 def speech(session_id: int, number: int) -> Speech:
     """A speech of a session; refused (404) when there is none."""
     query = select(Speech).where(Speech.session_id == session_id, Speech.number == number)
-    return found(db.session.scalar(query), NO_SPEECH)
+    return require_found(db.session.scalar(query), NO_SPEECH)

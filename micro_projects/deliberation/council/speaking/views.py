@@ -16,10 +16,10 @@ from micro_projects.deliberation.council.speaking import actions as speaking_act
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
 from micro_projects.web.access import allow
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.post("/sessions/<code>/speeches")
@@ -29,9 +29,9 @@ def ask_to_speak(code: str) -> Any:
     session = queries.session(code)
     people, own = ticked_or_me(session)
     kind = chosen("kind", speaking_rules.KINDS)
-    with act() as at:
+    with begin_write() as at:
         for person in people:
-            speaking_actions.ask(me(), session, person, kind, at)
+            speaking_actions.ask(get_actor(), session, person, kind, at)
     return back(code, own)
 
 
@@ -42,7 +42,7 @@ def give_word(code: str, number: int) -> Any:
     session, form = queries.session(code), OutOfTurn()
     speech = speaking_queries.speech(session.id, number)
     return _by_chair(
-        code, form, lambda at: speaking_actions.give(me(), session, speech, form.reason.data or "", at)
+        code, form, lambda at: speaking_actions.give(get_actor(), session, speech, form.reason.data or "", at)
     )
 
 
@@ -52,8 +52,8 @@ def end_speech(code: str, number: int) -> Any:
     """Finished."""
     session = queries.session(code)
     speech = speaking_queries.speech(session.id, number)
-    with act() as at:
-        speaking_actions.end(me(), session, speech, at)
+    with begin_write() as at:
+        speaking_actions.end(get_actor(), session, speech, at)
     return back(code, _own(speech.person_id))
 
 
@@ -64,7 +64,9 @@ def write_down(code: str, number: int) -> Any:
     session, form = queries.session(code), Said()
     speech = speaking_queries.speech(session.id, number)
     return _by_chair(
-        code, form, lambda at: speaking_actions.write_down(me(), session, speech, form.said.data or "", at)
+        code,
+        form,
+        lambda at: speaking_actions.write_down(get_actor(), session, speech, form.said.data or "", at),
     )
 
 
@@ -75,7 +77,7 @@ def rule_on_point(code: str, number: int) -> Any:
     session, form = queries.session(code), Ruling()
     speech = speaking_queries.speech(session.id, number)
     said = (request.form.get("ruling", ""), form.reason.data or "")
-    return _by_chair(code, form, lambda at: speaking_actions.rule_on(me(), session, speech, *said, at))
+    return _by_chair(code, form, lambda at: speaking_actions.rule_on(get_actor(), session, speech, *said, at))
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/withdraw")
@@ -84,15 +86,15 @@ def withdraw_speech(code: str, number: int) -> Any:
     """No more."""
     session = queries.session(code)
     speech = speaking_queries.speech(session.id, number)
-    with act() as at:
-        speaking_actions.withdraw(me(), session, speech, at)
+    with begin_write() as at:
+        speaking_actions.withdraw(get_actor(), session, speech, at)
     return back(code, _own(speech.person_id))
 
 
 def _own(person_id: int) -> bool:
     """Whether to go back to one's own seat: it is one's own speech, pressed there."""
-    return person_id == me().id and request.form.get("from") != "chair"
+    return person_id == get_actor().id and request.form.get("from") != "chair"
 
 
 def _by_chair(code: str, form: Form, do: Callable[[datetime], object]) -> Any:
-    return handle_form(form, do, again(code, False, form), lambda _: back(code, False), within=act)
+    return handle_form(form, do, again(code, False, form), lambda _: back(code, False), within=begin_write)

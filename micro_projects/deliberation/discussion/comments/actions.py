@@ -14,7 +14,7 @@ from micro_projects.deliberation.discussion.comments import queries
 from micro_projects.deliberation.discussion.comments import rules as own_rules
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
 from micro_projects.deliberation.discussion.photos.actions import put_beside
-from micro_projects.deliberation.discussion.speaking import fit, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -72,7 +72,7 @@ def revise(
     require(by.person_id == comment.author_id, own_rules.NOT_OWN)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     require(not queries.is_hidden(comment.id), own_rules.COMMENT_HIDDEN)
-    words = fit(words, own_rules.LONGEST)
+    words = clean_contribution(words, own_rules.LONGEST)
     newest = queries.newest_text(comment.id)
     require(words != newest.text, own_rules.SAME_WORDS)
     require(newest.number < own_rules.MOST_EDITIONS, own_rules.ENOUGH)
@@ -80,7 +80,7 @@ def revise(
     require(correcting or not late, own_rules.EDIT_OVER)
     text = _write(comment, newest.number + 1, words, late, now)
     act = "deliberation.correct" if late else "deliberation.edit"
-    journal.write(by, act, proposal.ref, now, comment=comment.id, number=text.number)
+    journal.write_audit_entry(by, act, proposal.ref, now, comment=comment.id, number=text.number)
     review_actions.words_changed("comment", comment.id, now)
     return text
 
@@ -95,10 +95,10 @@ def _say(
     entry: RollEntry | None,
 ) -> Comment:
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    words = fit(words, own_rules.LONGEST)
+    words = clean_contribution(words, own_rules.LONGEST)
     speaker = speaker_of(by, proposal, entry)
     pack = proposals.cycle_of(proposal).pack
-    conduct_actions.may_say(by, proposal.place_id, proposal.path, now, pack, speaker=speaker)
+    conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack, speaker=speaker)
     row = Comment(
         proposal_id=proposal.id,
         author_id=speaker,
@@ -110,9 +110,11 @@ def _say(
     db.session.add(row)
     db.session.flush()
     _write(row, 1, words, False, now)
-    conduct_actions.note_said("comment", row.id, speaker, proposal.place_id, now)
+    conduct_actions.register_contribution("comment", row.id, speaker, proposal.place_id, now)
     facts = {"comment": row.id} | ({"reply_to": parent_id} if parent_id is not None else {})
-    journal.write(by, "deliberation.comment", proposal.ref, now, on_behalf_of=other(by, speaker), **facts)
+    journal.write_audit_entry(
+        by, "deliberation.comment", proposal.ref, now, on_behalf_of=other(by, speaker), **facts
+    )
     return row
 
 

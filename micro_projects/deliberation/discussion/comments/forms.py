@@ -11,7 +11,7 @@ from micro_projects.community.files.forms import PhotoField
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.comments import rules as comment_rules
 from micro_projects.deliberation.discussion.questions import rules as question_rules
-from micro_projects.web.forms import Form, at_most, chosen, narrow, required
+from micro_projects.web.forms import Form, at_most, require_choice, required, to_half_width
 
 _FOR_WHOM = _l("居民的证件号码、手机号或名册编号；会登记为代办。")
 
@@ -41,7 +41,7 @@ class SayingForm(Form):
     )
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
     resident = StringField(
-        _l("代哪位居民发言"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+        _l("代哪位居民发言"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[to_half_width]
     )
 
     @property
@@ -64,7 +64,7 @@ class ReplyForm(Form):
         description=_l("会公开。对事不对人；不要写个人的电话、住址、证件号码。"),
     )
     resident = StringField(
-        _l("代哪位居民回复"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+        _l("代哪位居民回复"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[to_half_width]
     )
 
 
@@ -79,13 +79,13 @@ class QuestionForm(Form):
 
     to_role = RadioField(
         _l("提问对象"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(v)) for k, v in question_rules.ROLES_ASKED.items()],
         default="worker",
     )
     question = TextAreaField(_l("您的问题"), [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)])
     resident = StringField(
-        _l("代哪位居民提问"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[narrow]
+        _l("代哪位居民提问"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[to_half_width]
     )
 
 

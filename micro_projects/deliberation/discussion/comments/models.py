@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 
 
@@ -51,7 +51,7 @@ class CommentText(Base):
 
 append_only("comment")
 append_only("comment_text")
-guard(
+add_check_trigger(
     "comment_one_level",
     "comment",
     when="INSERT",
@@ -60,7 +60,7 @@ guard(
         "AND p.parent_id IS NULL AND p.proposal_id = NEW.proposal_id)"
     ),
 )
-guard(
+add_check_trigger(
     "comment_text_own",
     "comment_text",
     when="INSERT",
@@ -68,7 +68,7 @@ guard(
         "NOT EXISTS (SELECT 1 FROM comment c WHERE c.id = NEW.comment_id AND c.author_id = NEW.author_id)"
     ),
 )
-guard(
+add_check_trigger(
     "comment_text_next",
     "comment_text",
     when="INSERT",
@@ -79,7 +79,7 @@ guard(
 )
 # Later than ten minutes after it was said nothing is quietly changed (whole seconds on SQLite).
 _LATE = "NEW.number > 1 AND NOT NEW.correction AND EXISTS (SELECT 1 FROM comment c WHERE c.id = NEW.comment_id AND "
-guard(
+add_check_trigger(
     "comment_text_late",
     "comment_text",
     when="INSERT",
@@ -87,7 +87,7 @@ guard(
     postgres_if=f"{_LATE}NEW.at > c.at + interval '10 minutes')",
 )
 # What is hidden stays as it was hidden.
-guard(
+add_check_trigger(
     "comment_text_hidden",
     "comment_text",
     when="INSERT",

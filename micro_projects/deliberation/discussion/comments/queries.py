@@ -10,14 +10,14 @@ from sqlalchemy import Executable, Select, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.rules import Hidden, Said
+from micro_projects.deliberation.conduct.rules import ContributionText, Hidden
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
 from micro_projects.deliberation.discussion.comments.rules import NO_COMMENT
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 REPLIES_SHOWN = 10
 """Of each thread in the list; all of them are on the thread's own page."""
@@ -68,7 +68,7 @@ def threads(
 
 @built_once
 def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
-    answered = another(Comment, "answered")
+    answered = get_alias(Comment, "answered")
     count = select(func.count()).where(answered.parent_id == Comment.id).correlate(Comment).scalar_subquery()
     return (
         select(Comment, Person.public_name, count)
@@ -120,7 +120,7 @@ def _with_replies(
 ) -> list[Spoken]:
     """What hidden words said is read for nobody but their author."""
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
-    standing = conduct.standing_of({"comment": ids})
+    standing = conduct.load_moderation_status({"comment": ids})
     texts: dict[int, list[CommentText]] = {one: [] for one in ids}
     for text in db.session.scalars(*_texts_of(ids)):
         texts[text.comment_id].append(text)
@@ -141,8 +141,8 @@ def by_token(token: str, proposal_id: int) -> Comment:
     """The comment of an address; refused (404) when the proposal has none such."""
     key = conduct.contributed(token)
     comment = db.session.get(Comment, key.said_id) if key is not None and key.kind == "comment" else None
-    comment = found(comment, NO_COMMENT)
-    return found(comment if comment.proposal_id == proposal_id else None, NO_COMMENT)
+    comment = require_found(comment, NO_COMMENT)
+    return require_found(comment if comment.proposal_id == proposal_id else None, NO_COMMENT)
 
 
 def newest_text(comment_id: int) -> CommentText:
@@ -164,9 +164,9 @@ def is_hidden(comment_id: int) -> bool:
     return bool(conduct.hidden("comment", [comment_id]))
 
 
-def said(ids: Sequence[int]) -> dict[int, Said]:
+def said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Comments as conduct speaks of them (call ``said``): one statement."""
-    root = another(Comment, "root")
+    root = get_alias(Comment, "root")
     query = (
         select(Comment, CommentText, SubjectRow)
         .join(CommentText, CommentText.comment_id == Comment.id)
@@ -175,7 +175,7 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
         .where(Comment.id.in_(ids), CommentText.number == _newest_number())
     )
     return {
-        comment.id: Said(
+        comment.id: ContributionText(
             comment.author_id,
             text.text,
             f"/proposals/{at.code}/discussion",
@@ -188,7 +188,7 @@ def said(ids: Sequence[int]) -> dict[int, Said]:
 
 
 def _newest_number() -> Any:
-    inner = another(CommentText, "newest")
+    inner = get_alias(CommentText, "newest")
     newest = select(func.max(inner.number)).where(inner.comment_id == CommentText.comment_id)
     return newest.correlate(CommentText).scalar_subquery()
 

@@ -33,13 +33,13 @@ from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.page_queries import Sheet
+from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act, adding
+from micro_projects.web.transactions import begin_create, begin_write
 
 NO_STANCE = "none"
 """What the address calls comments without a stance."""
@@ -74,16 +74,16 @@ def say(code: str, form: SayingForm) -> Any:
             "photo": form.photo.prepared,
         }
         if form.asks:
-            asking.ask(me(), proposal, form.asks, form.text.data, at, **more)
+            asking.ask(get_actor(), proposal, form.asks, form.text.data, at, **more)
         else:
-            actions.comment(me(), proposal, form.stance.data or "", form.text.data, at, **more)
+            actions.comment(get_actor(), proposal, form.stance.data or "", form.text.data, at, **more)
 
     return handle_form(
         form,
         do,
-        lambda refused: discussion_page(code, form, lines(refused)),
+        lambda refused: discussion_page(code, form, format_refusal_lines(refused)),
         lambda _done: f"{address(code)}#{('questions' if form.asks else 'comments')}",
-        within=adding,
+        within=begin_create,
     )
 
 
@@ -94,7 +94,7 @@ def resident(typed: str | None, place_id: int) -> Any:
 
 def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
     """The page, with what was typed and why it was refused."""
-    actor, sheet = me_or_none(), _open_sheet(code)
+    actor, sheet = get_actor_or_none(), _open_sheet(code)
     p, viewer = sheet.proposal, actor.person_id if actor else None
     chosen = request.args.get("stance", "")
     stance = "" if chosen == NO_STANCE else chosen if chosen in own_rules.STANCES and chosen else None
@@ -125,14 +125,14 @@ def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
     ]
 
 
-def _open_sheet(code: str) -> Sheet:
-    sheet = proposal_pages.sheet(code)
+def _open_sheet(code: str) -> ProposalPage:
+    sheet = proposal_pages.load_proposal_page(code)
     require(sheet.proposal.number is not None, proposal_rules.NO_PROPOSAL)
     return sheet
 
 
 def _around(
-    sheet: Sheet, actor: Actor | None, rows: Sequence[Spoken], asked: Sequence[int]
+    sheet: ProposalPage, actor: Actor | None, rows: Sequence[Spoken], asked: Sequence[int]
 ) -> dict[str, Any]:
     """What every page of a discussion knows."""
     p = sheet.proposal
@@ -174,19 +174,19 @@ def reply(code: str, token: str) -> Any:
     def do(at: datetime) -> None:
         entry = resident(form.resident.data, proposal.place_id)
         parent = queries.by_token(token, proposal.id)
-        actions.reply(me(), proposal, parent, form.text.data, at, entry=entry)
+        actions.reply(get_actor(), proposal, parent, form.text.data, at, entry=entry)
 
     return handle_form(
         form,
         do,
-        lambda refused: _thread_page(code, token, form, lines(refused)),
+        lambda refused: _thread_page(code, token, form, format_refusal_lines(refused)),
         url_for("deliberation.thread", code=code, token=token),
-        within=adding,
+        within=begin_create,
     )
 
 
 def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
-    actor, sheet = me_or_none(), _open_sheet(code)
+    actor, sheet = get_actor_or_none(), _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
     require(comment.parent_id is None, own_rules.NO_COMMENT)
     viewer = actor.person_id if actor else None
@@ -207,7 +207,7 @@ def revise(code: str, token: str) -> Any:
     """One's own words, to be changed."""
     sheet = _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
-    require(comment.author_id == me().person_id, own_rules.NOT_OWN)
+    require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
     form = RevisionForm(formdata=None, data={"text": queries.newest_text(comment.id).text})
     return _revise_page(sheet, comment, token, form)
 
@@ -218,22 +218,24 @@ def revise_post(code: str, token: str) -> Any:
     """Change them: an edit within ten minutes, later a correction."""
     form, sheet = RevisionForm(), _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
-    require(comment.author_id == me().person_id, own_rules.NOT_OWN)
+    require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
 
     def do(at: datetime) -> None:
         correcting = request.form.get("correcting") == "yes"
-        actions.revise(me(), sheet.proposal, comment, form.text.data, at, correcting=correcting)
+        actions.revise(get_actor(), sheet.proposal, comment, form.text.data, at, correcting=correcting)
 
     return handle_form(
         form,
         do,
-        lambda refused: _revise_page(sheet, comment, token, form, lines(refused)),
+        lambda refused: _revise_page(sheet, comment, token, form, format_refusal_lines(refused)),
         address(code),
-        within=act,
+        within=begin_write,
     )
 
 
-def _revise_page(sheet: Sheet, comment: Comment, token: str, form: RevisionForm, extra: Any = ()) -> str:
+def _revise_page(
+    sheet: ProposalPage, comment: Comment, token: str, form: RevisionForm, extra: Any = ()
+) -> str:
     return render_template(
         "deliberation/discussion/comments/revise.html",
         sheet=sheet,

@@ -14,18 +14,18 @@ from micro_projects.deliberation.discussion.opinions import queries as opinion_q
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionFile, OpinionItem
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.text import line, prose
+from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_vote
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 SAID = {
     ("legality", True): N_(
@@ -75,13 +75,13 @@ def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> 
     _require_in_time(by, proposal, given.kind)
     require(given.kind in opinion_rules.KINDS, opinion_rules.NO_KIND)
     require(given.capacity in opinion_rules.RECORDED, rules.UNKNOWN_CHOICE)
-    require(given.capacity == "officer" or line(given.given_by), opinion_rules.NAME_NEEDED)
-    require(given.favourable or prose(given.explanation), rules.EXPLANATION_NEEDED)
+    require(given.capacity == "officer" or clean_line(given.given_by), opinion_rules.NAME_NEEDED)
+    require(given.favourable or clean_paragraphs(given.explanation), rules.EXPLANATION_NEEDED)
     if given.kind == "price":
         require(opinion_queries.of(proposal).feasible is not False, opinion_rules.NOT_FEASIBLE)
         _require_items(given.items)
     row = _write(by, proposal, given, now)
-    journal.write(
+    journal.write_audit_entry(
         by,
         "deliberation.opinion",
         proposal.ref,
@@ -104,11 +104,11 @@ def commission_quotation(
     require(opinion_queries.of(proposal).assessed is None, rules.OPINION_THERE)
     until = opinion_queries.until(proposal)
     require(now >= until, rules.OPINION_NOT_DUE, until=until)
-    require(line(who), opinion_rules.NAME_NEEDED)
+    require(clean_line(who), opinion_rules.NAME_NEEDED)
     _require_items(items)
     given = Given("price", explanation=words, capacity="quoted", given_by=who, items=items)
     row = _write(by, proposal, given, now)
-    journal.write(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
+    journal.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
     named = {**_named(row, proposal), "who": row.given_by}
     _disclose(row, proposal, Sentence(QUOTED, named), now)
     return row
@@ -117,7 +117,9 @@ def commission_quotation(
 def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now: datetime) -> None:
     """An opinion was not given in time: disclosed with the office that holds it. The clock."""
     permit(by, "deliberation.note_overdue", proposal.place_id, proposal.path)
-    journal.write(by, "deliberation.overdue", proposal.ref, now, step=what, until=until.isoformat())
+    journal.write_audit_entry(
+        by, "deliberation.overdue", proposal.ref, now, step=what, until=until.isoformat()
+    )
     roles = ("officer", "moderator") if what == "opinion" else ("officer",)
     told = [h.person_id for h in people.holders(proposal.path, now, roles)]
     letter = notifications.OPINION_LATE if what == "opinion" else notifications.LEGALITY_LATE
@@ -125,7 +127,7 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
     disclose_about(
         proposal,
         "proposal.overdue",
-        say(LATE[what], code=proposal.code, title=proposal.title, until=until),
+        build_message(LATE[what], code=proposal.code, title=proposal.title, until=until),
         at=now,
         facts={"proposal": proposal.code, "step": what, "until": until.isoformat(), "held_by": "officer"},
     )
@@ -154,9 +156,9 @@ def _write(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinio
         at=now,
         favourable=given.favourable,
         capacity=given.capacity,
-        given_by="" if given.capacity == "officer" else line(given.given_by)[:80],
+        given_by="" if given.capacity == "officer" else clean_line(given.given_by)[:80],
         price=opinion_rules.total(given.items) if given.kind == "price" else None,
-        explanation=prose(given.explanation)[: rules.LONGEST_ANSWER],
+        explanation=clean_paragraphs(given.explanation)[: rules.LONGEST_ANSWER],
     )
     db.session.add(row)
     db.session.flush()
@@ -206,7 +208,7 @@ def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> d
         "kind": row.kind,
         "favourable": row.favourable,
         "capacity": row.capacity,
-        "given_by": person(row.given_by_told),
+        "given_by": mark_person_name(row.given_by_told),
         "price": row.price.fen if row.price is not None else None,
         "items": [
             {
@@ -218,6 +220,6 @@ def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> d
             }
             for i in items
         ],
-        "explanation": said(row.explanation_told),
+        "explanation": mark_user_text(row.explanation_told),
         "documents": [file.sha256.hex() for file in kept],
     }

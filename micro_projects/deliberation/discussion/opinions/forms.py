@@ -19,9 +19,17 @@ from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.forms import yes_no
 from micro_projects.tables.workbook import pasted
 from micro_projects.web import import_feedback
-from micro_projects.web.context import me
-from micro_projects.web.errors import line
-from micro_projects.web.forms import Form, RowsField, StopValidation, at_most, chosen, public, required
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal
+from micro_projects.web.forms import (
+    Form,
+    RowsField,
+    StopValidation,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 class ItemsField(RowsField):
@@ -34,20 +42,20 @@ class ItemsField(RowsField):
         )
         super().__init__(label, validators, **kwargs)
         self.items: Sequence[Item] = ()
-        self.asked: import_feedback.Asked | None = None
+        self.asked: import_feedback.ColumnQuestions | None = None
         """Headings that nobody knows: the page asks what they are."""
 
     def pre_validate(self, form: Any) -> None:
         """Every line must be read; the first that is not is named."""
         if not (self.data or "").strip():
             return
-        said = import_feedback.told(PRICES)
+        said = import_feedback.read_column_choices(PRICES)
         try:
             found = read_prices(pasted(self.data), said)
         except Refused as refused:
-            self.asked = import_feedback.asked(PRICES, refused, said)
-            raise StopValidation(line(refused)) from refused
-        self.asked = import_feedback.asked(PRICES, found, said)
+            self.asked = import_feedback.build_column_questions(PRICES, refused, said)
+            raise StopValidation(format_refusal(refused)) from refused
+        self.asked = import_feedback.build_column_questions(PRICES, found, said)
         self.items = [row.cells["row"] for row in found.rows]
         if found.faults:
             raise StopValidation(import_feedback.fault(found.faults[0]))
@@ -58,18 +66,20 @@ class GivenForm(Form):
 
     capacity = RadioField(
         _l("意见出具人"),
-        [chosen()],
+        [require_choice()],
         choices=[SelectChoice(k, _l(opinion_rules.CAPACITIES[k])) for k in opinion_rules.RECORDED],
         default="officer",
     )
     given_by = StringField(
-        _l("姓名或单位"), [Optional(), at_most(80), public], description=_l("专员本人给的不用填。会公开。")
+        _l("姓名或单位"),
+        [Optional(), at_most(80), reject_personal_numbers],
+        description=_l("专员本人给的不用填。会公开。"),
     )
     document = UploadField(_l("附件"), [Optional()])
 
     def validate_given_by(self, field: StringField) -> None:
         """Another's opinion is not the officer's own."""
-        own = adds_nothing(field.data, me().name, "本人", "专员本人", "街道专员")  # zh only
+        own = adds_nothing(field.data, get_actor().name, "本人", "专员本人", "街道专员")  # zh only
         if self.capacity.data == "officer" and not own:
             raise StopValidation(
                 _l("写了别人的姓名或单位，请在上面选是谁给的意见；专员本人给的，请清空这一栏。")
@@ -79,7 +89,7 @@ class GivenForm(Form):
 class LegalityForm(GivenForm):
     """Whether it is lawful."""
 
-    favourable = RadioField(_l("是否合法"), [chosen()], choices=yes_no(_l("合法"), _l("不合法")))
+    favourable = RadioField(_l("是否合法"), [require_choice()], choices=yes_no(_l("合法"), _l("不合法")))
     explanation = TextAreaField(
         _l("说明"),
         [Optional(), at_most(rules.LONGEST_ANSWER)],
@@ -90,7 +100,7 @@ class LegalityForm(GivenForm):
 class FeasibilityForm(GivenForm):
     """Whether it can be done."""
 
-    favourable = RadioField(_l("是否可行"), [chosen()], choices=yes_no(_l("可行"), _l("不可行")))
+    favourable = RadioField(_l("是否可行"), [require_choice()], choices=yes_no(_l("可行"), _l("不可行")))
     explanation = TextAreaField(
         _l("说明"),
         [Optional(), at_most(rules.LONGEST_ANSWER)],

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -48,10 +48,10 @@ class Opinion(Base):
     """The sum of its items."""
     explanation: Mapped[str] = mapped_column()
     given_by_told: Mapped[str] = column_property(
-        telling.told(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
+        telling.redact_column(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
     )
     explanation_told: Mapped[str] = column_property(
-        telling.told(explanation, "proposal", proposal_id, "proposal.opinion", "said", at=at)
+        telling.redact_column(explanation, "proposal", proposal_id, "proposal.opinion", "said", at=at)
     )
 
 
@@ -86,13 +86,13 @@ class OpinionFile(Base):
 
 for table in ("opinion", "opinion_item", "opinion_file"):
     append_only(table)
-guard(
+add_check_trigger(
     "opinion_on_version",
     "opinion",
     when="INSERT",
     sqlite_if="NOT EXISTS (SELECT 1 FROM proposal p WHERE p.id = NEW.proposal_id AND p.version = NEW.version)",
 )
-guard(
+add_check_trigger(
     "opinion_not_own",
     "opinion",
     when="INSERT",
@@ -101,7 +101,7 @@ guard(
         "AND (p.author_id = NEW.by_id OR p.entered_by = NEW.by_id))"
     ),
 )
-guard(
+add_check_trigger(
     "opinion_item_within",
     "opinion_item",
     when="INSERT",

@@ -15,7 +15,7 @@ from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables import Column, Kind, Note, Read, Table, Workbook, kinds, read
-from micro_projects.tables.columns import Written, Wrong
+from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import is_foot, is_total
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.workbook import Value
@@ -46,34 +46,34 @@ class Item:
         return Money((self.quantity * self.unit_price.fen + 500) // 1000)
 
 
-def _short(value: Value, _: Written) -> str:
-    typed = text.line(kinds.compact(value) if isinstance(value, float) else str(value))
+def _short(value: Value, _: ColumnFormat) -> str:
+    typed = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value))
     if not 0 < len(typed) <= LONGEST:
-        raise Wrong(TOO_LONG)
+        raise CellError(TOO_LONG)
     return typed
 
 
-def _quantity(value: Value, _: Written) -> int:
+def _quantity(value: Value, _: ColumnFormat) -> int:
     typed = kinds.compact(value)
     plain = typed.replace(",", "") if re.fullmatch(r"[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?", typed) else typed
     exact = Decimal(plain) * 1000 if re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,12})?", plain) else Decimal(0)
     if exact != exact.to_integral_value() or not 0 < exact <= 10**9:
-        raise Wrong(NOT_QUANTITY, typed)
+        raise CellError(NOT_QUANTITY, typed)
     return int(exact)
 
 
-def _price(value: Value, written: Written) -> Money:
+def _price(value: Value, written: ColumnFormat) -> Money:
     typed = kinds.compact(value)
     try:
         price = kinds.money(
             re.sub(r"/\D{1,8}$", "", typed) if isinstance(value, str) else value, written.heading
         )
-    except Wrong as wrong:
+    except CellError as wrong:
         if wrong.why == kinds.OTHER_UNIT:
             raise
-        raise Wrong(NOT_PRICE, typed) from wrong
+        raise CellError(NOT_PRICE, typed) from wrong
     if price is None or not 0 <= price.fen <= 10**9:
-        raise Wrong(NOT_PRICE, typed)
+        raise CellError(NOT_PRICE, typed)
     return price
 
 
@@ -116,7 +116,7 @@ def _without_headings(book: Workbook) -> Read:
     rows: list[Row] = []
     faults: list[Fault] = []
     passed = []
-    written = Written("")
+    written = ColumnFormat("")
     for number, line in _lines(book):
         starts: tuple[Value, ...] = ()
         cells: Sequence[Value] = ()
@@ -135,7 +135,7 @@ def _without_headings(book: Workbook) -> Read:
                 "amount": kinds.money(amount[0]) if amount else None,
             }
             rows.append(Row(number, values))
-        except Wrong as wrong:
+        except CellError as wrong:
             like_a_row = len(cells) >= 4 and not any(map(is_foot, cells[1:]))
             if any(is_foot(start, like_a_row=like_a_row) for start in starts):
                 passed.append(number)
@@ -150,9 +150,9 @@ def _four(cells: Sequence[Value]) -> Sequence[Value]:
     if len(cells) > 4 and re.fullmatch(r"[0-9]{1,3}[.、]?", kinds.compact(cells[0])):
         cells = cells[1:]
     if len(cells) < 4:
-        raise Wrong(FOUR, count=len(cells))
+        raise CellError(FOUR, count=len(cells))
     if len(cells) > 5:
-        raise Wrong(MORE, count=len(cells))
+        raise CellError(MORE, count=len(cells))
     return cells
 
 
@@ -179,5 +179,5 @@ def _cut(line: str) -> Sequence[Value]:
         return line.split()
     grouped = re.search(r"[0-9]{1,3}(?:,[0-9]{3})+(?![0-9])", line)
     if grouped:
-        raise Wrong(WHICH_COMMA, grouped[0])
+        raise CellError(WHICH_COMMA, grouped[0])
     return [cell.strip() for cell in re.split("[,，]", line) if cell.strip()]

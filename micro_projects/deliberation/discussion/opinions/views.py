@@ -25,11 +25,11 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.i18n.locale import binding
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.i18n.locale import force_chinese
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -37,8 +37,8 @@ from micro_projects.web.preview import publish
 @allow("deliberation.read")
 def opinions(code: str) -> Any:
     """The three opinions, each with who gave it, on which version, and what it rests on."""
-    actor = me_or_none()
-    sheet = proposal_pages.sheet(code, judge_id=actor.id if actor and actor.roles else 0)
+    actor = get_actor_or_none()
+    sheet = proposal_pages.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     p = sheet.proposal
     require(p.number is not None, proposal_rules.NO_PROPOSAL)
     shown = opinion_queries.newest(p.id)
@@ -89,7 +89,7 @@ def opinion(code: str, opinion_kind: str) -> Any:
 def _form(kind: str, proposal: Proposal) -> Any:
     """The form of a kind; the legal counsel is not asked who gives it."""
     form = FORMS[kind]()
-    if not opinion_rules.gives_all(me(), proposal.path):
+    if not opinion_rules.gives_all(get_actor(), proposal.path):
         require(kind in opinion_rules.COUNSELS, opinion_rules.NOT_COUNSELS)
         del form.capacity, form.given_by
     return form
@@ -105,12 +105,12 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        opinion_actions.give_opinion(me(), proposal, _given(opinion_kind, form, proposal, at), at)
+        opinion_actions.give_opinion(get_actor(), proposal, _given(opinion_kind, form, proposal, at), at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _opinion_page(code, opinion_kind, form, lines(refused)),
+        lambda refused: _opinion_page(code, opinion_kind, form, format_refusal_lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
     )
@@ -119,18 +119,20 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
 def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
     kept = []
     if form.document.prepared is not None:
-        with binding():
+        with force_chinese():
             alt = _("提案%(code)s的%(kind)s附件", code=proposal.code, kind=_(opinion_rules.KINDS[kind]))
         path = proposal.path
         kept.append(
-            file_actions.keep(me(), form.document.prepared, proposal.ref, proposal.place_id, path, alt, at).id
+            file_actions.attach_file(
+                get_actor(), form.document.prepared, proposal.ref, proposal.place_id, path, alt, at
+            ).id
         )
     return Given(
         kind,
         kind == "price" or form.favourable.data == "yes",
         form.explanation.data or "",
         form.capacity.data if "capacity" in form else "counsel",
-        (form.given_by.data or "") if "given_by" in form else me().name,
+        (form.given_by.data or "") if "given_by" in form else get_actor().name,
         form.items.items if kind == "price" else (),
         kept,
     )
@@ -158,12 +160,12 @@ def quotation_post(code: str) -> Any:
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
         who, items, text = form.who.data, form.items.items, form.text.data or ""
-        opinion_actions.commission_quotation(me(), proposal, who, items, text, at)
+        opinion_actions.commission_quotation(get_actor(), proposal, who, items, text, at)
 
     return handle_form(
         form,
         do,
-        lambda refused: _quotation_page(code, form, lines(refused)),
+        lambda refused: _quotation_page(code, form, format_refusal_lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
     )
@@ -176,12 +178,12 @@ def _quotation_page(code: str, form: Any, extra: Any = ()) -> str:
 
 
 def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
-    sheet = proposal_pages.sheet(code)
+    sheet = proposal_pages.load_proposal_page(code)
     p = sheet.proposal
-    require(may(me(), act_name, p.place_id, p.path), NOT_ALLOWED)
+    require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)
     require(sheet.version is not None, proposal_rules.NO_PROPOSAL)
-    require(not condition_queries.interested(p, me().id), proposal_rules.OWN_INTEREST)
-    shows(p.version)
+    require(not condition_queries.interested(p, get_actor().id), proposal_rules.OWN_INTEREST)
+    record_version(p.version)
     return render_template(
         template,
         sheet=sheet,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.files.actions import keep
+from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.preparing import Prepared
 from micro_projects.deliberation.discussion.photos.models import SaidPhoto
 from micro_projects.extensions import db
@@ -20,6 +20,6 @@ def put_beside(
     """Within the act that says it. The words beside it are read for it, as long as they are shown: no copy is kept."""
     if photo is None:
         return
-    file = keep(by, photo, proposal.ref, proposal.place_id, proposal.path, ALT, now, public=False)
+    file = attach_file(by, photo, proposal.ref, proposal.place_id, proposal.path, ALT, now, public=False)
     db.session.add(SaidPhoto(kind=kind, said_id=said_id, file_id=file.id))
     db.session.flush()

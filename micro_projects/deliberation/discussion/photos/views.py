@@ -9,17 +9,17 @@ from micro_projects.community.files.views import sent
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.photos import queries
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import allow
-from micro_projects.web.context import me_or_none
+from micro_projects.web.context import get_actor_or_none
 
 
 @bp.get("/said/<token>/photo/<int:width>")
 @allow("deliberation.read")
 def said_photo(token: str, width: int) -> Any:
     """One of its widths; of hidden words for their author only."""
-    said = found(conduct.contributed(token), file_rules.NO_FILE)
-    own = (actor := me_or_none()) is not None and actor.person_id == said.author_id
+    said = require_found(conduct.contributed(token), file_rules.NO_FILE)
+    own = (actor := get_actor_or_none()) is not None and actor.person_id == said.author_id
     require(own or not conduct.hidden(said.kind, [said.said_id]), file_rules.NO_FILE)
     ids = {kind: [said.said_id] if said.kind == kind else [] for kind in ("comment", "question")}
     file = queries.beside(ids["comment"], ids["question"]).get((said.kind, said.said_id))

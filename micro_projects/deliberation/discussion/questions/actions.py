@@ -18,7 +18,7 @@ from micro_projects.deliberation.discussion.photos.actions import put_beside
 from micro_projects.deliberation.discussion.questions import queries
 from micro_projects.deliberation.discussion.questions import rules as own_rules
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
-from micro_projects.deliberation.discussion.speaking import fit, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -27,7 +27,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 LATE = {
     "worker": N_(
@@ -58,13 +58,13 @@ def ask(
     """Put a question to a role or the author; until it is answered it stands as unanswered, for all to see."""
     permit(by, "deliberation.ask", proposal.place_id, proposal.path)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    words = fit(words, comment_rules.LONGEST)
+    words = clean_contribution(words, comment_rules.LONGEST)
     require(to_role in own_rules.ROLES_ASKED, rules.UNKNOWN_CHOICE)
     speaker = speaker_of(by, proposal, entry)
     require(to_role != own_rules.AUTHOR or speaker != proposal.author_id, own_rules.OWN_PROPOSAL)
     pack = proposals.cycle_of(proposal).pack
     if entry is None:  # nobody who comes to the counter with a question is sent away
-        conduct_actions.may_say(by, proposal.place_id, proposal.path, now, pack)
+        conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack)
     row = Question(
         token=secrets.token_urlsafe(9),
         proposal_id=proposal.id,
@@ -76,9 +76,11 @@ def ask(
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.note_said("question", row.id, speaker, proposal.place_id, now)
+    conduct_actions.register_contribution("question", row.id, speaker, proposal.place_id, now)
     put_beside(by, proposal, "question", row.id, photo, now)
-    journal.write(by, "deliberation.ask", proposal.ref, now, on_behalf_of=other(by, speaker), to=to_role)
+    journal.write_audit_entry(
+        by, "deliberation.ask", proposal.ref, now, on_behalf_of=other(by, speaker), to=to_role
+    )
     notifications.asked(_owing(row, proposal, now), notifications.ASKED, proposal, row, now)
     return row
 
@@ -89,11 +91,11 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
     require(may_answer(by, question.to_role, proposal), own_rules.NOT_ASKED)
     require(not queries.is_answered(question.id), own_rules.ALREADY_ANSWERED)
     require(not queries.is_hidden(question.id), own_rules.QUESTION_HIDDEN)
-    words = fit(words, rules.LONGEST_ANSWER)
+    words = clean_contribution(words, rules.LONGEST_ANSWER)
     giver = proposal.author_id if question.to_role == own_rules.AUTHOR else by.id
     db.session.add(Answer(question_id=question.id, by_id=giver, text=words, at=now))
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "deliberation.answer", proposal.ref, now, on_behalf_of=other(by, giver), question=question.id
     )
     notifications.asked([question.author_id], notifications.ANSWERED, proposal, question, now)
@@ -115,12 +117,14 @@ def remind(by: Actor, question: Question, proposal: Proposal, now: datetime) -> 
 def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
     """No answer in time: disclosed once, with who owes it. The clock."""
     permit(by, "deliberation.note_unanswered", proposal.place_id, proposal.path)
-    journal.write(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
+    journal.write_audit_entry(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
     notifications.asked(_owing(question, proposal, now), notifications.ANSWER_LATE, proposal, question, now)
     disclose_about(
         proposal,
         "question.overdue",
-        say(LATE[question.to_role], code=proposal.code, title=proposal.title, until=question.answer_by),
+        build_message(
+            LATE[question.to_role], code=proposal.code, title=proposal.title, until=question.answer_by
+        ),
         at=now,
         facts={
             "proposal": proposal.code,

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
 from micro_projects.extensions import Base
 
@@ -60,7 +60,7 @@ class Answer(Base):
 
 append_only("question")
 append_only("answer")
-guard(
+add_check_trigger(
     "answer_hidden",
     "answer",
     when="INSERT",

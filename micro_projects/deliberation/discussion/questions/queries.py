@@ -16,7 +16,7 @@ from micro_projects.community.people.models import Person
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
-from micro_projects.deliberation.conduct.rules import Hidden, Said
+from micro_projects.deliberation.conduct.rules import ContributionText, Hidden
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.deliberation.discussion.questions.rules import (
     AUTHOR,
@@ -27,7 +27,7 @@ from micro_projects.deliberation.discussion.questions.rules import (
 )
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 MOST = 100
@@ -92,7 +92,7 @@ def _asked() -> Select[*tuple[Any, ...]]:
 
 
 def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
-    standing = conduct.standing_of({"question": [row.question.id for row in rows]})
+    standing = conduct.load_moderation_status({"question": [row.question.id for row in rows]})
     shown = []
     for row in rows:
         stands = standing["question", row.question.id]
@@ -108,7 +108,7 @@ def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
 
 def question(token: str) -> tuple[Question, Proposal]:
     """The question of an address, with its proposal; refused (404) when there is none."""
-    row = found(db.session.execute(*_select_question(token)).first(), NO_QUESTION)
+    row = require_found(db.session.execute(*_select_question(token)).first(), NO_QUESTION)
     return row[0], row[1]
 
 
@@ -176,10 +176,10 @@ def _waiting() -> Executable:
     )
 
 
-def said(ids: Sequence[int]) -> dict[int, Said]:
+def said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Questions as conduct speaks of them (call ``said``): one statement."""
     query = select(Question, SubjectRow).join(SubjectRow, SubjectRow.id == Question.proposal_id)
     return {
-        q.id: Said(q.author_id, q.text, f"/proposals/{at.code}/discussion", at.place_id, at.path)
+        q.id: ContributionText(q.author_id, q.text, f"/proposals/{at.code}/discussion", at.place_id, at.path)
         for q, at in db.session.execute(query.where(Question.id.in_(ids)))
     }

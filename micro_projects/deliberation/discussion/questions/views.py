@@ -20,10 +20,10 @@ from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.post("/proposals/<code>/questions")
@@ -50,21 +50,21 @@ def answer_post(token: str) -> Any:
     form, (question, proposal) = AnswerForm(), queries.question(token)
     return handle_form(
         form,
-        lambda at: actions.answer(me(), question, proposal, form.text.data, at),
-        lambda refused: _answer_page(token, form, lines(refused)),
+        lambda at: actions.answer(get_actor(), question, proposal, form.text.data, at),
+        lambda refused: _answer_page(token, form, format_refusal_lines(refused)),
         address(proposal.code),
-        within=act,
+        within=begin_write,
     )
 
 
 def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
     question, proposal = queries.question(token)
-    require(actions.may_answer(me(), question.to_role, proposal), own_rules.NOT_ASKED)
+    require(actions.may_answer(get_actor(), question.to_role, proposal), own_rules.NOT_ASKED)
     require(not queries.is_hidden(question.id), own_rules.QUESTION_HIDDEN)
     at = now()
     return render_template(
         "deliberation/discussion/answer.html",
-        sheet=proposal_pages.sheet(proposal.code),
+        sheet=proposal_pages.load_proposal_page(proposal.code),
         p=proposal,
         question=question,
         form=form,
@@ -79,7 +79,7 @@ def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
 @allow("deliberation.read")
 def questions(place: str, year: int) -> Any:
     """A cycle's questions, first those that nobody has answered."""
-    actor, cycle = me_or_none(), cycles.cycle(place, year)
+    actor, cycle = get_actor_or_none(), cycles.cycle(place, year)
     everything = request.args.get("show") == "all"
     viewer = actor.person_id if actor else None
     rows = queries.of_cycle(cycle.id, paging.after_id(), paging.SIZE + 1, viewer, unanswered=not everything)

@@ -23,7 +23,7 @@ from micro_projects.proposals.proposal import notifications as proposal_letters
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal, Second
-from micro_projects.proposals.proposal.moving import require_author, require_no_vote, take
+from micro_projects.proposals.proposal.moving import require_author, require_no_vote, transition_proposal
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.web.access import permit
 
@@ -45,7 +45,9 @@ def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
     old = proposals.text_of(proposals.version(proposal.id, proposal.version))
     require(words != old, rules.NOTHING_CHANGED)
     proposal_actions.add_version(proposal, words, proposal.author_id, now)
-    journal.write(by, "proposal.amend", proposal.ref, now, on_behalf_of=behalf, version=proposal.version)
+    journal.write_audit_entry(
+        by, "proposal.amend", proposal.ref, now, on_behalf_of=behalf, version=proposal.version
+    )
     disclosure_actions.settle_rerun(by, proposal, now)
 
 
@@ -87,7 +89,7 @@ def offer_merge(
         for p in parts
     )
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "proposal.offer_merge", survivor.ref, now, on_behalf_of=behalf, others=[p.id for p in others]
     )
     for p in others:
@@ -113,7 +115,9 @@ def answer_merge(
     assert part is not None
     part.agreed, part.answered_at, part.reason = agreed, now, "" if agreed else reason
     db.session.flush()
-    journal.write(by, "proposal.answer_merge", proposal.ref, now, on_behalf_of=behalf, agreed=agreed)
+    journal.write_audit_entry(
+        by, "proposal.answer_merge", proposal.ref, now, on_behalf_of=behalf, agreed=agreed
+    )
     decided = rules.agreed({m.proposal_id: m.agreed for m, _, _ in parts})
     if decided is False:
         offer.outcome, offer.closed_at = "declined", now
@@ -135,12 +139,12 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
     offer.outcome, offer.closed_at = "agreed", now
     survivor = proposals.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
-    journal.write(by, "proposal.amend", survivor.ref, now, version=survivor.version)
+    journal.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
     _join_seconds(survivor, [p for _, p, _ in parts if p.id != survivor.id], now)
     for _, p, _ in parts:
         if p.id != survivor.id:
             p.merged_into_id = survivor.id
-            take(p, "merge", by=by, at=now, into=survivor.code)
+            transition_proposal(p, "merge", by=by, at=now, into=survivor.code)
         notifications.send([p.author_id], notifications.MERGED, p, now)
 
 
@@ -184,7 +188,7 @@ def _end(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
     offer.outcome, offer.closed_at = outcome, now
     db.session.flush()
     parts = queries.merge_parts(offer.id)
-    journal.write(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)
+    journal.write_audit_entry(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)
     for _, p, _ in parts:
         notifications.send([p.author_id], notifications.MERGE_ENDED, p, now)
 

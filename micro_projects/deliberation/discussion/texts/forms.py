@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from wtforms import HiddenField, TextAreaField
 
-from micro_projects.web.forms import Form, at_most, public
+from micro_projects.web.forms import Form, at_most, reject_personal_numbers
 
 LONGEST = 500
 
@@ -15,7 +15,9 @@ class AnswerMergeForm(Form):
 
     proposal = HiddenField()
     reason = TextAreaField(
-        _l("不同意的理由"), [at_most(LONGEST), public], description=_l("不同意时要写，会公开。同意的不用写。")
+        _l("不同意的理由"),
+        [at_most(LONGEST), reject_personal_numbers],
+        description=_l("不同意时要写，会公开。同意的不用写。"),
     )
     agreed = HiddenField()
     """``yes`` or ``no``: the button pressed."""

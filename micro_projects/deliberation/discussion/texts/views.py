@@ -14,7 +14,7 @@ from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AmendForm, MergeForm
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.deliberation.discussion.texts.forms import AnswerMergeForm
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal import queries as proposals
@@ -24,10 +24,10 @@ from micro_projects.proposals.proposal.moving import is_worker, require_author
 from micro_projects.proposals.proposal.withheld import gone_of, without
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -35,9 +35,9 @@ from micro_projects.web.preview import publish
 @allow("deliberation.amend")
 def amend(code: str) -> Any:
     """The text in force, to be written anew."""
-    sheet = proposal_pages.sheet(code)
+    sheet = proposal_pages.load_proposal_page(code)
     form = AmendForm()
-    fill_from(form, proposals.text_of(found(sheet.version, proposal_rules.NO_PROPOSAL)))
+    fill_from(form, proposals.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
     return _amend_page(form, code)
 
 
@@ -51,21 +51,21 @@ def amend_post(code: str) -> Any:
 
     def do(at: datetime) -> None:
         require_unchanged(proposal.version)
-        text_actions.amend(me(), proposal, form.words(), at)
+        text_actions.amend(get_actor(), proposal, form.words(), at)
 
     return handle_form(
         None,
         do,
-        lambda refused: _amend_page(form, code, lines(refused)),
+        lambda refused: _amend_page(form, code, format_refusal_lines(refused)),
         lambda _: url_for("proposals.version", code=code, number=proposal.version),
         within=publish,
     )
 
 
 def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
-    sheet = proposal_pages.sheet(code)
-    require_author(me(), sheet.proposal)
-    shows(sheet.proposal.version)
+    sheet = proposal_pages.load_proposal_page(code)
+    require_author(get_actor(), sheet.proposal)
+    record_version(sheet.proposal.version)
     return render_template(
         "deliberation/discussion/texts/amend.html",
         sheet=sheet,
@@ -80,9 +80,9 @@ def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
 @allow("deliberation.merge")
 def offering(code: str) -> Any:
     """The joint text to begin from."""
-    sheet = proposal_pages.sheet(code)
+    sheet = proposal_pages.load_proposal_page(code)
     form = MergeForm()
-    fill_from(form, proposals.text_of(found(sheet.version, proposal_rules.NO_PROPOSAL)))
+    fill_from(form, proposals.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
     return _offer_page(form, sheet)
 
 
@@ -92,14 +92,16 @@ def offer(code: str) -> Any:
     """Propose a merge to the other authors (P7)."""
     form, proposal = MergeForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
-        return _offer_page(form, proposal_pages.sheet(code)), 422
+        return _offer_page(form, proposal_pages.load_proposal_page(code)), 422
     others = _codes(form.others.data)
     return handle_form(
         None,
         lambda at: text_actions.offer_merge(
-            me(), proposal, [*map(proposals.by_code, others)], form.words(), at
+            get_actor(), proposal, [*map(proposals.by_code, others)], form.words(), at
         ),
-        lambda refused: _offer_page(form, proposal_pages.sheet(code), lines(refused)),
+        lambda refused: _offer_page(
+            form, proposal_pages.load_proposal_page(code), format_refusal_lines(refused)
+        ),
         lambda made: url_for("deliberation.merge", token=made.token),
         within=publish,
     )
@@ -109,8 +111,8 @@ def _codes(typed: str) -> list[str]:
     return [one for one in re.split(r"[\s,、;]+", typed) if one]
 
 
-def _offer_page(form: MergeForm, sheet: proposal_pages.Sheet, extra: Any = ()) -> str:
-    require_author(me(), sheet.proposal)
+def _offer_page(form: MergeForm, sheet: proposal_pages.ProposalPage, extra: Any = ()) -> str:
+    require_author(get_actor(), sheet.proposal)
     return render_template(
         "deliberation/discussion/texts/offer_merge.html",
         sheet=sheet,
@@ -139,19 +141,19 @@ def merge_post(token: str) -> Any:
         reason, answer = form.reason.data or "", form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
         require(answer == "no" or adds_nothing(reason, *rules.ASSENT), rules.AGREED_WITH_REASON)
-        text_actions.answer_merge(me(), offer, proposal, answer == "yes", at, reason=reason)
+        text_actions.answer_merge(get_actor(), offer, proposal, answer == "yes", at, reason=reason)
 
     return handle_form(
         form,
         do,
-        lambda refused: _merge_page(token, form, lines(refused)),
+        lambda refused: _merge_page(token, form, format_refusal_lines(refused)),
         url_for("deliberation.merge", token=token),
         within=publish,
     )
 
 
 def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
-    actor, offer = me_or_none(), queries.merge(token)
+    actor, offer = get_actor_or_none(), queries.merge(token)
     parts = queries.merge_parts(offer.id)
     texts = queries.merged_texts(offer.id)
     gone = {words for some in gone_of([*texts.values()]) for words in some}

@@ -7,13 +7,13 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.discussion import notifications, rules
-from micro_projects.deliberation.discussion.speaking import fit, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
 from micro_projects.deliberation.discussion.visits import queries
 from micro_projects.deliberation.discussion.visits import rules as own_rules
 from micro_projects.deliberation.discussion.visits.models import (
@@ -24,16 +24,16 @@ from micro_projects.deliberation.discussion.visits.models import (
     VisitPresent,
     VisitReport,
 )
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
-from micro_projects.kernel.text import line
+from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参加，照片%(photos)d张。")
 
@@ -67,13 +67,13 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     require(now < what.starts_at, own_rules.IN_THE_PAST)
-    pii.require_none(what.look_at)
+    pii.require_no_personal_numbers(what.look_at)
     visit = SiteVisit(
         token=secrets.token_urlsafe(9),
         proposal_id=proposal.id,
         starts_at=what.starts_at,
-        meeting=fit(what.meeting, own_rules.LONGEST),
-        leader=fit(what.leader, own_rules.LONGEST),
+        meeting=clean_contribution(what.meeting, own_rules.LONGEST),
+        leader=clean_contribution(what.leader, own_rules.LONGEST),
         look_at=what.look_at,
         by_id=by.id,
         at=now,
@@ -81,7 +81,7 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
     )
     db.session.add(visit)
     db.session.flush()
-    journal.write(by, "deliberation.plan_visit", proposal.ref, now, visit=visit.token)
+    journal.write_audit_entry(by, "deliberation.plan_visit", proposal.ref, now, visit=visit.token)
     if by.person_id != proposal.author_id:
         notifications.visit(
             [proposal.author_id], notifications.VISIT_PLANNED, proposal, now, at=visit.starts_at
@@ -99,7 +99,7 @@ def join(
     require(queries.joined(visit.id, who) is None, own_rules.IS_COMING)
     db.session.add(VisitJoin(visit_id=visit.id, person_id=who, at=now, left_at=None))
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "deliberation.join_visit", proposal.ref, now, on_behalf_of=other(by, who), visit=visit.token
     )
 
@@ -113,7 +113,7 @@ def leave(by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime) -> Non
     assert row is not None
     row.left_at = now
     db.session.flush()
-    journal.write(by, "deliberation.leave_visit", proposal.ref, now, visit=visit.token)
+    journal.write_audit_entry(by, "deliberation.leave_visit", proposal.ref, now, visit=visit.token)
 
 
 def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: datetime) -> None:
@@ -121,10 +121,10 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
     permit(by, "deliberation.cancel_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     _require_open(visit)
-    reason = fit(reason, own_rules.LONGEST)
+    reason = clean_contribution(reason, own_rules.LONGEST)
     db.session.add(VisitCancelled(visit_id=visit.id, by_id=by.id, at=now, reason=reason))
     db.session.flush()
-    journal.write(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
+    journal.write_audit_entry(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
     told = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
     notifications.visit(
         told, notifications.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason
@@ -137,12 +137,12 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     _require_open(visit)
     require(visit.starts_at <= now, own_rules.NOT_YET)
-    text = fit(what.text, own_rules.LONGEST)
+    text = clean_contribution(what.text, own_rules.LONGEST)
     coming = queries.coming(visit.id)
-    others = [name for name in map(line, what.others) if name]
+    others = [name for name in map(clean_line, what.others) if name]
     require(len(others) <= own_rules.MOST_NAMED, own_rules.TOO_MANY_NAMED, most=own_rules.MOST_NAMED)
     for name in others:
-        pii.require_none(name)
+        pii.require_no_personal_numbers(name)
     came = [(one, coming[one]) for one in coming if one in what.came]
     require(came or others, own_rules.NOBODY_CAME)
     present = [VisitPresent(visit_id=visit.id, person_id=one, name="") for one, _ in came]
@@ -152,12 +152,14 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     db.session.add(VisitReport(visit_id=visit.id, by_id=by.id, at=now, found=text, count=len(present)))
     db.session.flush()
     kept = [
-        keep(by, ready, proposal.ref, proposal.place_id, proposal.path, alt, now)
+        attach_file(by, ready, proposal.ref, proposal.place_id, proposal.path, alt, now)
         for ready, alt in what.photos
     ]
     db.session.add_all([*present, *(VisitPhoto(visit_id=visit.id, file_id=file.id) for file in kept)])
     db.session.flush()
-    journal.write(by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present))
+    journal.write_audit_entry(
+        by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present)
+    )
     told = set(coming) | {proposal.author_id}
     notifications.visit(told - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
     _disclose(visit, proposal, text, [*(name for _, name in came), *others], kept, now)
@@ -174,16 +176,18 @@ def _disclose(
     disclose_about(
         proposal,
         "visit.reported",
-        say(REPORTED, code=proposal.code, title=proposal.title, came=len(names), photos=len(photos)),
+        build_message(
+            REPORTED, code=proposal.code, title=proposal.title, came=len(names), photos=len(photos)
+        ),
         at=now,
         facts={
             "proposal": proposal.code,
             "version": proposal.version,
             "site_visit": visit.token,
             "visited_at": visit.starts_at.isoformat(),
-            "led_by": person(visit.leader),
-            "took_part": [person(name) for name in names],
-            "seen_there": said(text),
+            "led_by": mark_person_name(visit.leader),
+            "took_part": [mark_person_name(name) for name in names],
+            "seen_there": mark_user_text(text),
             "photos": [photo.sha256.hex() for photo in photos],
         },
     )

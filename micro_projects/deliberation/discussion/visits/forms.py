@@ -14,7 +14,7 @@ from wtforms.validators import Optional
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.deliberation.discussion.visits import rules as visit_rules
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import Form, at_most, narrow, required
+from micro_projects.web.forms import Form, at_most, required, to_half_width
 
 
 class PlanForm(Form):
@@ -50,7 +50,7 @@ class JoinForm(Form):
         _l("代哪位居民报名"),
         [required(), at_most(80)],
         description=_l("居民的证件号码、手机号或名册编号；会登记为代办。"),
-        filters=[narrow],
+        filters=[to_half_width],
     )
 
 

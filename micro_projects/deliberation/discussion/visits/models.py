@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -118,20 +118,20 @@ _VISIT = "SELECT 1 FROM site_visit v WHERE v.id = NEW.visit_id"
 _CANCELLED = "EXISTS (SELECT 1 FROM site_visit_cancelled c WHERE c.visit_id = NEW.visit_id)"
 _REPORTED = "EXISTS (SELECT 1 FROM site_visit_report r WHERE r.visit_id = NEW.visit_id)"
 # Nobody says what was found before anybody was there; a visit called off has no report, a reported one is not undone.
-guard(
+add_check_trigger(
     "site_visit_report_after",
     "site_visit_report",
     when="INSERT",
     sqlite_if=f"NOT EXISTS ({_VISIT} AND v.starts_at <= NEW.at) OR {_CANCELLED}",
 )
-guard("site_visit_cancelled_open", "site_visit_cancelled", when="INSERT", sqlite_if=_REPORTED)
-guard(
+add_check_trigger("site_visit_cancelled_open", "site_visit_cancelled", when="INSERT", sqlite_if=_REPORTED)
+add_check_trigger(
     "site_visit_join_open",
     "site_visit_join",
     when="INSERT",
     sqlite_if=f"NOT EXISTS ({_VISIT} AND v.starts_at > NEW.at) OR {_CANCELLED}",
 )
-guard(
+add_check_trigger(
     "site_visit_join_fixed",
     "site_visit_join",
     when="UPDATE",
@@ -141,7 +141,7 @@ guard(
     ),
 )
 # A person is named as present only where they had said they would come.
-guard(
+add_check_trigger(
     "site_visit_present_joined",
     "site_visit_present",
     when="INSERT",
@@ -151,7 +151,7 @@ guard(
     ),
 )
 # A photo is one of the visit's own proposal, and public.
-guard(
+add_check_trigger(
     "site_visit_photo_of",
     "site_visit_photo",
     when="INSERT",

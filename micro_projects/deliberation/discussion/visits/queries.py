@@ -27,7 +27,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -87,7 +87,7 @@ def _select_of_proposal(
 
 
 def _told(text: Any, part: str, *own: Any) -> ColumnElement[str]:
-    return telling.told(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *own)
+    return telling.redact_column(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *own)
 
 
 def _fill(shown: dict[int, Visit]) -> None:
@@ -126,7 +126,9 @@ def may_plan(by: Actor, proposal: Proposal) -> bool:
 def visit(token: str) -> tuple[SiteVisit, Proposal]:
     """The visit of an address, with its proposal; refused (404) when there is none."""
     query = select(SiteVisit, Proposal).join(Proposal, Proposal.id == SiteVisit.proposal_id)
-    row = found(db.session.execute(query.where(SiteVisit.token == token)).first(), visit_rules.NO_VISIT)
+    row = require_found(
+        db.session.execute(query.where(SiteVisit.token == token)).first(), visit_rules.NO_VISIT
+    )
     return row[0], row[1]
 
 

@@ -22,12 +22,12 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import NOT_ALLOWED, allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.idempotency import taken_back
+from micro_projects.web.idempotency import forget_submissions
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act, adding
+from micro_projects.web.transactions import begin_create, begin_write
 
 
 def _address(code: str) -> str:
@@ -38,7 +38,7 @@ def _address(code: str) -> str:
 @allow("deliberation.read")
 def visits(code: str) -> Any:
     """Every visit of a proposal: who goes when, what was found."""
-    actor, sheet = me_or_none(), proposal_pages.sheet(code)
+    actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, proposal_rules.NO_PROPOSAL)
     rows = queries.of_proposal(p.id, paging.after_id(), paging.SIZE + 1)
@@ -73,16 +73,20 @@ def plan_visit(code: str) -> Any:
 
     def do(at: datetime) -> None:
         what = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
-        actions.plan(me(), proposal, what, at)
+        actions.plan(get_actor(), proposal, what, at)
 
     return handle_form(
-        form, do, lambda refused: _plan_page(code, form, lines(refused)), _address(code), within=adding
+        form,
+        do,
+        lambda refused: _plan_page(code, form, format_refusal_lines(refused)),
+        _address(code),
+        within=begin_create,
     )
 
 
 def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
-    sheet = proposal_pages.sheet(code)
-    require(queries.may_plan(me(), sheet.proposal), own_rules.NOT_PLANNER)
+    sheet = proposal_pages.load_proposal_page(code)
+    require(queries.may_plan(get_actor(), sheet.proposal), own_rules.NOT_PLANNER)
     return render_template(
         "deliberation/discussion/visits/visit_new.html",
         sheet=sheet,
@@ -107,23 +111,23 @@ def join_visit(token: str) -> Any:
     """Sign up; a worker for a resident."""
     (visit, proposal), form = queries.visit(token), JoinForm()
     if "resident" not in request.form:  # the button of the list: for oneself
-        with act() as at:
-            actions.join(me(), visit, proposal, at)
+        with begin_write() as at:
+            actions.join(get_actor(), visit, proposal, at)
         return redirect(_address(proposal.code), 303)
     return handle_form(
         form,
         lambda at: actions.join(
-            me(), visit, proposal, at, entry=resident(form.resident.data, proposal.place_id)
+            get_actor(), visit, proposal, at, entry=resident(form.resident.data, proposal.place_id)
         ),
-        lambda refused: _join_page(token, form, lines(refused)),
+        lambda refused: _join_page(token, form, format_refusal_lines(refused)),
         _address(proposal.code),
-        within=act,
+        within=begin_write,
     )
 
 
 def _join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
     visit, proposal = queries.visit(token)
-    require(is_worker(me(), proposal.path), NOT_ALLOWED)
+    require(is_worker(get_actor(), proposal.path), NOT_ALLOWED)
     return _shown("deliberation/discussion/visits/visit_join.html", visit, proposal, form, extra)
 
 
@@ -132,8 +136,8 @@ def _join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
 def leave_visit(token: str) -> Any:
     """Not come after all."""
     visit, proposal = queries.visit(token)
-    with act() as at:
-        actions.leave(me(), visit, proposal, at)
+    with begin_write() as at:
+        actions.leave(get_actor(), visit, proposal, at)
     return redirect(_address(proposal.code), 303)
 
 
@@ -148,17 +152,17 @@ def cancelling_visit(token: str) -> Any:
 @allow("deliberation.cancel_visit")
 def cancel_visit(token: str) -> Any:
     """Call it off."""
-    taken_back()
+    forget_submissions()
     form = CancelForm()
     visit, proposal = queries.visit(token)
     return handle_form(
         form,
-        lambda at: actions.cancel(me(), visit, proposal, form.reason.data, at),
+        lambda at: actions.cancel(get_actor(), visit, proposal, form.reason.data, at),
         lambda refused: _own_page(
-            "deliberation/discussion/visits/visit_cancel.html", token, form, lines(refused)
+            "deliberation/discussion/visits/visit_cancel.html", token, form, format_refusal_lines(refused)
         ),
         _address(proposal.code),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -179,13 +183,13 @@ def report_visit(token: str) -> Any:
 
     def do(at: datetime) -> None:
         what = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
-        actions.report(me(), visit, proposal, what, at)
+        actions.report(get_actor(), visit, proposal, what, at)
 
     return handle_form(
         form,
         do,
         lambda refused: _own_page(
-            "deliberation/discussion/visits/visit_report.html", token, form, lines(refused)
+            "deliberation/discussion/visits/visit_report.html", token, form, format_refusal_lines(refused)
         ),
         _address(proposal.code),
         within=publish,
@@ -198,7 +202,7 @@ def _report_form(visit: SiteVisit) -> ReportForm:
 
 def _own_page(template: str, token: str, form: Any, extra: Any = ()) -> str:
     visit, proposal = queries.visit(token)
-    require(queries.may_plan(me(), proposal), own_rules.NOT_PLANNER)
+    require(queries.may_plan(get_actor(), proposal), own_rules.NOT_PLANNER)
     return _shown(template, visit, proposal, form, extra)
 
 
@@ -207,7 +211,7 @@ def _shown(template: str, visit: SiteVisit, proposal: Proposal, form: Any, extra
     at = now()
     return render_template(
         template,
-        sheet=proposal_pages.sheet(proposal.code),
+        sheet=proposal_pages.load_proposal_page(proposal.code),
         p=proposal,
         visit=visit,
         state=own_rules.state_of(visit.starts_at, visit.report_due_at, reported, cancelled, at),

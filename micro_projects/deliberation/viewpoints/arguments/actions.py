@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import line
+from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
@@ -33,7 +33,7 @@ def write(
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
     speaker = _speaker(by, proposal, entry)
-    return _add(by, proposal, side, line(words), speaker, None, now)
+    return _add(by, proposal, side, clean_line(words), speaker, None, now)
 
 
 def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str, now: datetime) -> Argument:
@@ -45,7 +45,7 @@ def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str,
     require(comment.proposal_id == proposal.id, rules.NO_COMMENT)
     require(comment.id not in hidden_words.hidden("comment", [comment.id]), rules.HIDDEN)
     require(not argument_queries.on_card([comment.id]), rules.ON_CARD)
-    words, said = line(words), line(comment_queries.newest_text(comment.id).text)
+    words, said = clean_line(words), clean_line(comment_queries.newest_text(comment.id).text)
     require(words in said, rules.NOT_IN_COMMENT)
     if comment.author_id != by.person_id:  # it goes into the notice under somebody else's name
         same_side = comment.stance not in rules.SIDES or comment.stance == side
@@ -65,7 +65,7 @@ def _add(
     require(side in rules.SIDES, rules.UNKNOWN_SIDE)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
-    pii.require_none(words)
+    pii.require_no_personal_numbers(words)
     there = argument_queries.words(proposal.id)
     require(words not in [text for _, text in there], rules.SAID_ALREADY)
     if comment is None or comment.author_id == by.person_id:
@@ -73,7 +73,7 @@ def _add(
         require(written < rules.OWN_ARGUMENTS, rules.ENOUGH_SAID, most=rules.OWN_ARGUMENTS)
     if comment is None:
         pack = proposals.cycle_of(proposal).pack
-        conduct_actions.may_say(by, proposal.place_id, proposal.path, now, pack, speaker=author)
+        conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack, speaker=author)
     row = Argument(
         proposal_id=proposal.id,
         number=len(there) + 1,
@@ -86,10 +86,10 @@ def _add(
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.note_said("argument", row.id, author, proposal.place_id, now)
+    conduct_actions.register_contribution("argument", row.id, author, proposal.place_id, now)
     act = "argument.pick" if comment else "argument.write"
     other = None if comment or by.person_id == author else author
-    journal.write(by, act, proposal.ref, now, on_behalf_of=other, argument=row.number, side=side)
+    journal.write_audit_entry(by, act, proposal.ref, now, on_behalf_of=other, argument=row.number, side=side)
     _rank(proposal, row)
     return row
 
@@ -116,7 +116,7 @@ def mark(
     if known is None:
         db.session.add(ArgumentMark(argument_id=row.id, entry_id=entry_id, agrees=agrees))
         other = None if by.person_id == speaker else speaker
-        journal.write(by, "argument.mark", proposal.ref, now, on_behalf_of=other)
+        journal.write_audit_entry(by, "argument.mark", proposal.ref, now, on_behalf_of=other)
     else:
         known.agrees = agrees
     db.session.flush()

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
 
@@ -60,7 +60,7 @@ class ArgumentRank(Base):
 append_only("argument")
 never_deleted("argument_mark")
 never_deleted("argument_rank")
-guard(
+add_check_trigger(
     "argument_mark_listed",
     "argument_mark",
     when="INSERT",
@@ -70,7 +70,7 @@ guard(
         "AND a.id = NEW.argument_id AND a.author_id <> e.person_id)"
     ),
 )
-guard(
+add_check_trigger(
     "argument_mark_moved",
     "argument_mark",
     when="UPDATE",

@@ -22,7 +22,7 @@ from micro_projects.deliberation.viewpoints.arguments.models import Argument, Ar
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import Conversation
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -79,7 +79,7 @@ def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
     """By argument, what is reported of it: the comment it was taken from, so that both are hidden. One statement."""
     said = {a.id: ("comment", a.comment_id) if a.comment_id else ("argument", a.id) for a, *_ in rows}
     wanted = {kind: [one for its, one in said.values() if its == kind] for kind in ("comment", "argument")}
-    standing = conduct.standing_of(wanted)
+    standing = conduct.load_moderation_status(wanted)
     return {one: standing[words].token for one, words in said.items() if words in standing}
 
 
@@ -126,7 +126,7 @@ def _on_page(proposal_id: int) -> Executable:
 def argument(proposal_id: int, number: int) -> Argument:
     """One argument; refused (404) when there is none."""
     query = select(Argument).where(Argument.proposal_id == proposal_id, Argument.number == number)
-    return found(db.session.scalar(query), rules.NO_ARGUMENT)
+    return require_found(db.session.scalar(query), rules.NO_ARGUMENT)
 
 
 def words(proposal_id: int) -> list[tuple[int, str]]:

@@ -24,11 +24,11 @@ from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web import paging
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 def address(code: str) -> str:
@@ -52,15 +52,19 @@ def write(code: str) -> Any:
     def do(at: datetime) -> None:
         proposal = proposals.by_code(code)
         entry = resident(form.resident.data, proposal.place_id)
-        argument_actions.write(me(), proposal, form.side.data, form.text.data, at, entry=entry)
+        argument_actions.write(get_actor(), proposal, form.side.data, form.text.data, at, entry=entry)
 
     return handle_form(
-        form, do, lambda refused: _arguments_page(code, form, lines(refused)), address(code), within=act
+        form,
+        do,
+        lambda refused: _arguments_page(code, form, format_refusal_lines(refused)),
+        address(code),
+        within=begin_write,
     )
 
 
 def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
-    actor, sheet = me_or_none(), proposal_pages.sheet(code)
+    actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, proposal_rules.NO_PROPOSAL)
     entry = actor.roll_entry(p.place_id) if actor else None
@@ -95,12 +99,12 @@ def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
 def mark(code: str, number: int) -> Any:
     """Find one right, or not."""
     Form().validate()
-    with act() as at:
+    with begin_write() as at:
         proposal = proposals.by_code(code)
         entry = resident(request.form.get("resident"), proposal.place_id)
         said = request.form.get("agrees", "")
         require(said in ("yes", "no"), rules.UNKNOWN_ANSWER)
-        argument_actions.mark(me(), proposal, number, said == "yes", at, entry=entry)
+        argument_actions.mark(get_actor(), proposal, number, said == "yes", at, entry=entry)
     return redirect(f"{address(code)}#argument-{number}", 303)
 
 
@@ -120,15 +124,19 @@ def pick(code: str, token: str) -> Any:
     def do(at: datetime) -> None:
         proposal = proposals.by_code(code)
         comment = comment_queries.by_token(token, proposal.id)
-        argument_actions.pick(me(), proposal, comment, form.side.data, form.text.data, at)
+        argument_actions.pick(get_actor(), proposal, comment, form.side.data, form.text.data, at)
 
     return handle_form(
-        form, do, lambda refused: _picking_page(code, token, form, lines(refused)), address(code), within=act
+        form,
+        do,
+        lambda refused: _picking_page(code, token, form, format_refusal_lines(refused)),
+        address(code),
+        within=begin_write,
     )
 
 
 def _picking_page(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
-    sheet, actor = proposal_pages.sheet(code), me()
+    sheet, actor = proposal_pages.load_proposal_page(code), get_actor()
     p = sheet.proposal
     comment = comment_queries.by_token(token, p.id)
     convener = actor.holds(frozenset({"moderator"}), p.path)

@@ -15,7 +15,7 @@ from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.writing import instant
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
-from micro_projects.web.converters import whole
+from micro_projects.web.converters import parse_integer
 
 NAMESPACE = "http://www.sitemaps.org/schemas/sitemap/0.9"
 Address = tuple[str, datetime | None]
@@ -44,7 +44,7 @@ def sitemap_part(name: str) -> Any:
     if name == "pages":
         return _xml("urlset", "url", _pages())
     kind, _dash, typed = name.rpartition("-")
-    part, known = whole(typed), sitemap_queries.parts()
+    part, known = parse_integer(typed), sitemap_queries.parts()
     require(part is not None and part < known.get(kind, 0), NO_FILE)
     assert part is not None
     return _xml("urlset", "url", _of(kind, part))

@@ -8,15 +8,15 @@ from typing import Any
 
 from micro_projects.disclosure.open_data.ocds import parts
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
-from micro_projects.disclosure.open_data.tables.life import Life
+from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.life_parts import Contract, voids_acceptance
 from micro_projects.disclosure.open_data.tables.writing import amount, instant, last_second, midnight
 
 Json = dict[str, Any]
-Maker = Callable[[Where, Life, Disclosure], Json | None]
+Maker = Callable[[Where, ProjectHistory, Disclosure], Json | None]
 
 
-def _contract(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _contract(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     signed = life.contract
     if signed is None or signed.seen is not told:
         return None
@@ -50,14 +50,14 @@ def _contract(where: Where, life: Life, told: Disclosure) -> Json | None:
     return made | ({"awards": [award]} if signed.award else {})
 
 
-def _reference(life: Life, contract: Contract) -> Json:
+def _reference(life: ProjectHistory, contract: Contract) -> Json:
     return {
         "id": parts.contract_id(life, contract),
         "awardID": parts.award_id(life, contract.award),
     }
 
 
-def _transaction(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _transaction(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """What was paid, came back from the bank or was reclaimed: each is a transaction of its own."""
     made = life.transactions[-1] if life.transactions else None
     if made is None or made.seen is not told or made.contract is None:
@@ -68,7 +68,7 @@ def _transaction(where: Where, life: Life, told: Disclosure) -> Json | None:
     return {"tag": ["implementation"], "contracts": [one], "parties": [parts.office_party(where), payee]}
 
 
-def _milestone(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _milestone(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     contract, number = life.contract, told.facts.get("milestone")
     if contract is None or number is None:
         return None
@@ -76,7 +76,7 @@ def _milestone(where: Where, life: Life, told: Disclosure) -> Json | None:
     return _progress(life, contract, {"milestones": [met]})
 
 
-def _sent_back(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _sent_back(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     contract, number = life.contract, told.facts.get("milestone")
     if contract is None or number is None:
         return None
@@ -84,12 +84,12 @@ def _sent_back(where: Where, life: Life, told: Disclosure) -> Json | None:
     return _progress(life, contract, {"milestones": [missed]})
 
 
-def _progress(life: Life, contract: Contract, implementation: Json) -> Json:
+def _progress(life: ProjectHistory, contract: Contract, implementation: Json) -> Json:
     one = _reference(life, contract) | {"implementation": implementation}
     return {"tag": ["implementationUpdate"], "contracts": [one]}
 
 
-def amendment(where: Where, life: Life, told: Disclosure) -> Json | None:
+def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """A contract in force was varied, or goes on after a suspension."""
     contract = life.running
     change = contract.changes[-1] if contract and contract.changes else None
@@ -116,14 +116,14 @@ def amendment(where: Where, life: Life, told: Disclosure) -> Json | None:
     return {"tag": ["contractAmendment"], "contracts": [amended]}
 
 
-def _accepted(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _accepted(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     if life.contract is None:
         return None
     done = parts.document(where, told, "completionCertificate", told.facts.get("notice", ""))
     return _progress(life, life.contract, {"documents": [done]})
 
 
-def _moved(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _moved(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """The standard takes no document away: the notices of an acceptance that fell lose their type, and say why."""
     if life.contract is None or not (life.undoes and voids_acceptance(told)):
         return ended(where, life, told)
@@ -136,7 +136,7 @@ def _moved(where: Where, life: Life, told: Disclosure) -> Json | None:
     return _progress(life, life.contract, {"documents": void}) if void else None
 
 
-def ended(where: Where, life: Life, told: Disclosure) -> Json | None:
+def ended(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """A contract is over: fulfilled, replaced or terminated."""
     one = next((c for c in life.contracts if c.ended is told), None)
     if one is None:

@@ -9,7 +9,7 @@ from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.ocds import parts
 from micro_projects.disclosure.open_data.ocds import releases as ocds_releases
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.life import Life
+from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.life_parts import Contract, Milestone
 from micro_projects.disclosure.open_data.tables.tables import as_json
 from micro_projects.disclosure.open_data.tables.writing import amount, instant, last_second, midnight
@@ -53,7 +53,7 @@ def projects(data: Dataset) -> bytes | None:
     return as_json(package)
 
 
-def _project(data: Dataset, life: Life) -> Json:
+def _project(data: Dataset, life: ProjectHistory) -> Json:
     text, where = data.texts.get(life.code, {}), data.where
     assert life.approved is not None
     budget: Json = {"approvalDate": instant(life.approved.at)}
@@ -97,14 +97,14 @@ def _full(value: Json) -> Json:
     return {name: one for name, one in value.items() if one not in (None, "", [], {})}
 
 
-def _period(life: Life) -> Json | None:
+def _period(life: ProjectHistory) -> Json | None:
     if life.contract is None:
         return None
     first = life.contracts[0].seen.facts["starts_on"]
     return {"startDate": midnight(first), "endDate": last_second(life.contract.ends_on.isoformat())}
 
 
-def _parties(data: Dataset, life: Life) -> list[Json]:
+def _parties(data: Dataset, life: ProjectHistory) -> list[Json]:
     _, _, funders = parts.budget(data.where, life, "sourceParty")
     roles = ["publicAuthority", "buyer", "procuringEntity", "payer", *(["sourceParty"] if funders else [])]
     office = parts.office_party(data.where) | {"roles": roles}
@@ -122,7 +122,7 @@ def _parties(data: Dataset, life: Life) -> list[Json]:
     ]
 
 
-def _completion(data: Dataset, life: Life) -> Json | None:
+def _completion(data: Dataset, life: ProjectHistory) -> Json | None:
     if life.acceptance is None:
         return None
     completion: Json = {"endDate": instant(life.acceptance.at), "finalScope": life.acceptance.text}
@@ -134,7 +134,7 @@ def _completion(data: Dataset, life: Life) -> Json | None:
     return _full(completion)
 
 
-def _final_value(data: Dataset, life: Life, settled: Mapping[str, Any]) -> Json | None:
+def _final_value(data: Dataset, life: ProjectHistory, settled: Mapping[str, Any]) -> Json | None:
     """All that the work costs, paid or not, but no advance that is owed back; not known where that is withheld."""
     if life.exact and not settled:
         return None
@@ -144,7 +144,7 @@ def _final_value(data: Dataset, life: Life, settled: Mapping[str, Any]) -> Json 
     return amount(settled.get("paid", 0) + settled.get("retention", 0) + owed)
 
 
-def _process(data: Dataset, life: Life) -> Json:
+def _process(data: Dataset, life: ProjectHistory) -> Json:
     releases = ocds_releases.of_project(data, life.code)
     address = f"{data.where.folder}/ocds-releases.json"
     return {
@@ -157,7 +157,7 @@ def _process(data: Dataset, life: Life) -> Json:
     }
 
 
-def _summary(data: Dataset, life: Life) -> Json:
+def _summary(data: Dataset, life: ProjectHistory) -> Json:
     contract, nature = life.contract, NATURE.get(life.kind)
     summary = {
         "ocid": parts.ocid(life.code),
@@ -185,14 +185,14 @@ def _summary(data: Dataset, life: Life) -> Json:
     return _full(summary)
 
 
-def _status(life: Life) -> str:
+def _status(life: ProjectHistory) -> str:
     if life.settlement is not None or life.terminated is not None:
         return "closed"
     withheld = life.signed and life.contract is None and life.stage != "procuring"
     return "active" if life.running is not None or withheld else "pre-award"
 
 
-def _tender(data: Dataset, life: Life) -> Json | None:
+def _tender(data: Dataset, life: ProjectHistory) -> Json | None:
     if not life.invitations:
         return None
     last = life.invitations[-1]
@@ -230,7 +230,7 @@ def _modifications(contract: Contract) -> list[Json]:
     return made
 
 
-def _milestone(life: Life, milestone: Milestone) -> Json:
+def _milestone(life: ProjectHistory, milestone: Milestone) -> Json:
     plan, verified = milestone.plan, milestone.verified
     return _full(
         {

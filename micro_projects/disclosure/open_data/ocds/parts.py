@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
-from micro_projects.disclosure.open_data.tables.life import Life
+from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.life_parts import Contract, Transaction
 from micro_projects.disclosure.open_data.tables.writing import amount, instant
 
@@ -39,17 +39,17 @@ def release_id(told: Disclosure) -> str:
     return f"{ocid(told.about)}-{told.id}"
 
 
-def contract_id(life: Life, contract: Contract) -> str:
+def contract_id(life: ProjectHistory, contract: Contract) -> str:
     """``FT-LH-2025-001-C1``: the first contract of a project."""
     return f"{life.code}-C{contract.number}"
 
 
-def award_id(life: Life, number: int) -> str:
+def award_id(life: ProjectHistory, number: int) -> str:
     """``FT-LH-2025-001-A1``."""
     return f"{life.code}-A{number}"
 
 
-def tender_id(life: Life) -> str:
+def tender_id(life: ProjectHistory) -> str:
     """``FT-LH-2025-001-T``: every invitation of a project is the same tender, amended."""
     return f"{life.code}-T"
 
@@ -81,7 +81,7 @@ def firm_party(told: dict[str, str], *roles: str) -> Json:
     return {**reference, "identifier": identifier, "roles": list(roles)}
 
 
-def budget(where: Where, life: Life, role: str) -> tuple[int, list[Json], list[Json]]:
+def budget(where: Where, life: ProjectHistory, role: str) -> tuple[int, list[Json], list[Json]]:
     """All money set aside for a project; by source where others than the public pay too, and those as parties."""
     whole = life.public_fen + life.contributed_fen
     if not life.contributions:

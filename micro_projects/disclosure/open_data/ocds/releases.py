@@ -9,7 +9,7 @@ from micro_projects.disclosure.open_data.ocds import contract_releases as ocds_c
 from micro_projects.disclosure.open_data.ocds import parts
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
-from micro_projects.disclosure.open_data.tables.life import Life
+from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.writing import amount, instant
 
 Maker = ocds_contract_releases.Maker
@@ -61,7 +61,7 @@ def _also(where: Where, *firms: Json) -> list[Json]:
     return [parts.office_party(where), *firms]
 
 
-def _planning(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _planning(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     if life.approved_fen is None:
         return None
     whole, lines, funders = parts.budget(where, life, "funder")
@@ -79,7 +79,7 @@ def _planning(where: Where, life: Life, told: Disclosure) -> Json | None:
     }
 
 
-def _tender(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _tender(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     invitation, facts = life.invitations[-1], told.facts
     if "opens_at" not in facts:
         return None
@@ -105,7 +105,7 @@ def _full(value: Json) -> Json:
     return {name: one for name, one in value.items() if one not in (None, "")}
 
 
-def _opened(where: Where, life: Life, told: Disclosure) -> Json:
+def _opened(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
     quoted = life.invitations[-1].quotations if life.invitations else []
     firms = [_quoting(q) for q in quoted]
     bids = [
@@ -137,12 +137,12 @@ def _quoting(quoted: Json) -> dict[str, str]:
     return {"credit_code": quoted["contractor"], "name": quoted.get("name", "")}
 
 
-def _void(where: Where, life: Life, told: Disclosure) -> Json:
+def _void(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
     """What was quoted counts no more; another invitation makes the tender active again."""
     return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(life), "status": "cancelled"}}
 
 
-def _varied(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _varied(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """Before there is a contract more money amends the budget, and other content voids what was quoted."""
     if life.running is not None:
         return ocds_contract_releases.amendment(where, life, told)
@@ -157,7 +157,7 @@ def _both(one: Json | None, other: Json | None) -> Json | None:
     return one | other | {"tag": one["tag"] + other["tag"]}
 
 
-def _award(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _award(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     made = life.award
     if made is None or made.seen is not told:
         return None
@@ -180,7 +180,7 @@ def _award(where: Where, life: Life, told: Disclosure) -> Json | None:
     }
 
 
-def _released(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _released(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     made = life.award
     stands = made is not None and told.facts.get("notice") == made.seen.facts["notice"]
     if made is None or not stands:
@@ -188,7 +188,7 @@ def _released(where: Where, life: Life, told: Disclosure) -> Json | None:
     return {"tag": ["awardUpdate"], "awards": [{"id": parts.award_id(life, made.number), "status": "active"}]}
 
 
-def _award_fell(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _award_fell(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     fallen = next((a for a in life.awards if a.cancelled is told), None)
     if fallen is None:
         return None
@@ -197,13 +197,13 @@ def _award_fell(where: Where, life: Life, told: Disclosure) -> Json | None:
     return _both(made, _void(where, life, told) if told.facts.get("outcome") == "procedure" else None)
 
 
-def _terminated(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _terminated(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """The contract in force ends; without one the procurement does."""
     ended = ocds_contract_releases.ended(where, life, told)
     return ended or _both(_award_fell(where, life, told), _void(where, life, told))
 
 
-def _struck(where: Where, life: Life, told: Disclosure) -> Json | None:
+def _struck(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """A contribution leaves the budget; a repayment is taken back by a transaction."""
     if any(posting["from"] == "committed" for posting in told.facts.get("postings", ())):
         return _planning(where, life, told)

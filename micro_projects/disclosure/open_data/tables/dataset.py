@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
-from micro_projects.disclosure.open_data.tables.life import Life
+from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.writing import local_day
 
 
@@ -73,9 +73,9 @@ class Dataset:
         return found
 
     @cached_property
-    def lives(self) -> dict[str, Life]:
+    def lives(self) -> dict[str, ProjectHistory]:
         """Each project that was ever funded, by code, in the order it was."""
-        found: dict[str, Life] = {}
+        found: dict[str, ProjectHistory] = {}
         for told in self.told:
             if told.about_kind == "project":
                 if told.about not in found:
@@ -83,12 +83,12 @@ class Dataset:
                 found[told.about].take(told)
         return found
 
-    def born(self, code: str) -> Life:
+    def born(self, code: str) -> ProjectHistory:
         """A project before anything is known of it but what was proposed."""
         text = self.texts.get(code, {})
         title = text.get("title") or self._titles.get(code, "")
         kind, location = text.get("kind", ""), text.get("location", "")
-        return Life(
+        return ProjectHistory(
             code,
             title,
             kind,

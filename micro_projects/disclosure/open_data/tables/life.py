@@ -25,7 +25,7 @@ from micro_projects.disclosure.open_data.tables.life_parts import (
 
 
 @dataclass
-class Life:
+class ProjectHistory:
     """What is known of one project."""
 
     code: str
@@ -120,7 +120,7 @@ class Life:
         self.stage = became or self.stage
 
 
-def _funded(life: Life, told: Disclosure) -> None:
+def _funded(life: ProjectHistory, told: Disclosure) -> None:
     life.approved = told
     life.approved_fen = _moved(told, to="committed") if "postings" in told.facts else None
 
@@ -129,7 +129,7 @@ def _moved(told: Disclosure, *, to: str) -> int:
     return sum(p["fen"] for p in told.facts.get("postings", ()) if p["to"] == to)
 
 
-def _contributed(life: Life, told: Disclosure) -> None:
+def _contributed(life: ProjectHistory, told: Disclosure) -> None:
     facts = told.facts
     if "number" in facts:
         number, name = facts["number"], facts.get("name", "")
@@ -137,16 +137,16 @@ def _contributed(life: Life, told: Disclosure) -> None:
         one.fen += _moved(told, to="committed")
 
 
-def _invited(life: Life, told: Disclosure) -> None:
+def _invited(life: ProjectHistory, told: Disclosure) -> None:
     life.invitations.append(Invitation(len(life.invitations) + 1, told))
 
 
-def _opened(life: Life, told: Disclosure) -> None:
+def _opened(life: ProjectHistory, told: Disclosure) -> None:
     if life.invitations:
         life.invitations[-1].opened = told
 
 
-def _awarded(life: Life, told: Disclosure) -> None:
+def _awarded(life: ProjectHistory, told: Disclosure) -> None:
     if "fen" not in told.facts:
         return
     firm = dict(told.facts["contractor"])
@@ -159,12 +159,12 @@ def _awarded(life: Life, told: Disclosure) -> None:
         life.awards.append(Award(number, told, told.facts["fen"], firm, invitation=len(life.invitations)))
 
 
-def _award_fell(life: Life, told: Disclosure) -> None:
+def _award_fell(life: ProjectHistory, told: Disclosure) -> None:
     if life.award is not None:
         life.award.cancelled = told
 
 
-def _contracted(life: Life, told: Disclosure) -> None:
+def _contracted(life: ProjectHistory, told: Disclosure) -> None:
     if "amount" in told.facts or life.exact:
         life.signed += 1
         if not (life.earlier or life.firms_mixed):  # what was verified was the firm's before it
@@ -178,12 +178,12 @@ def _contracted(life: Life, told: Disclosure) -> None:
     life.contracts.append(Contract(life.signed, told, award, firm, facts["amount"], plan))
 
 
-def _replaced(life: Life, told: Disclosure) -> None:
+def _replaced(life: ProjectHistory, told: Disclosure) -> None:
     _ended(life, told)
     _award_fell(life, told)
 
 
-def _ended(life: Life, told: Disclosure) -> None:
+def _ended(life: ProjectHistory, told: Disclosure) -> None:
     if (contract := life.running) is not None:
         contract.ended = told
         known = all(one.facts for one in life.seen if one.kind == "project.milestone")
@@ -191,16 +191,16 @@ def _ended(life: Life, told: Disclosure) -> None:
             milestone.dropped = life.undoes and known and told.kind != "notice.E4"
 
 
-def _mending(life: Life, told: Disclosure) -> None:
+def _mending(life: ProjectHistory, told: Disclosure) -> None:
     if firm := told.facts.get("contractor"):
         life.menders[firm["credit_code"]] = firm["name"]
 
 
-def _named(life: Life, told: Disclosure) -> Contract | None:
+def _named(life: ProjectHistory, told: Disclosure) -> Contract | None:
     return next((one for one in life.contracts if one.number == told.facts["contract"]), None)
 
 
-def _paid(life: Life, told: Disclosure) -> None:
+def _paid(life: ProjectHistory, told: Disclosure) -> None:
     paid, withheld = _moved(told, to="paid"), _moved(told, to="retention")
     issuer, contract = told.facts.get("invoice", {}).get("issuer"), life.contract
     if "contract" in told.facts:
@@ -216,13 +216,13 @@ def _paid(life: Life, told: Disclosure) -> None:
 
 
 def _transact(
-    life: Life, told: Disclosure, contract: Contract | None, firm: dict[str, str], fen: int
+    life: ProjectHistory, told: Disclosure, contract: Contract | None, firm: dict[str, str], fen: int
 ) -> None:
     if fen and (contract is not None or (firm and life.exact)):
         life.transactions.append(Transaction(told, contract, firm, fen))
 
 
-def _reversed(life: Life, told: Disclosure) -> None:
+def _reversed(life: ProjectHistory, told: Disclosure) -> None:
     number = told.facts.get("number")
     for payment in life.payments:
         if payment.seen.facts.get("number") == number and payment.reversed is None:
@@ -230,38 +230,38 @@ def _reversed(life: Life, told: Disclosure) -> None:
             _transact(life, told, payment.contract, payment.firm, -payment.paid)
 
 
-def _milestone(life: Life, number: int | None) -> Milestone | None:
+def _milestone(life: ProjectHistory, number: int | None) -> Milestone | None:
     contract = life.contract
     return next((m for m in contract.milestones if m.number == number), None) if contract else None
 
 
-def _verified(life: Life, told: Disclosure) -> None:
+def _verified(life: ProjectHistory, told: Disclosure) -> None:
     life.percent = told.facts.get("percent", life.percent)
     if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
         milestone.verified = told
 
 
-def _sent_back(life: Life, told: Disclosure) -> None:
+def _sent_back(life: ProjectHistory, told: Disclosure) -> None:
     if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
         milestone.returned += 1
 
 
-def _variation(life: Life, told: Disclosure) -> Variation | None:
+def _variation(life: ProjectHistory, told: Disclosure) -> Variation | None:
     number = told.facts.get("number")
     return next((v for v in life.variations if v.number == number), None)
 
 
-def _vary(life: Life, told: Disclosure) -> None:
+def _vary(life: ProjectHistory, told: Disclosure) -> None:
     if "number" in told.facts and _variation(life, told) is None:
         life.variations.append(Variation(told.facts["number"], told))
 
 
-def _vary_noticed(life: Life, told: Disclosure) -> None:
+def _vary_noticed(life: ProjectHistory, told: Disclosure) -> None:
     if (variation := _variation(life, told)) is not None:
         variation.state = "noticed"
 
 
-def _varied(life: Life, told: Disclosure) -> None:
+def _varied(life: ProjectHistory, told: Disclosure) -> None:
     variation = _variation(life, told)
     if variation is not None:
         variation.state, variation.effective = "effective", told
@@ -279,11 +279,11 @@ def _varied(life: Life, told: Disclosure) -> None:
             left[0].moved += days
 
 
-def _to_do(life: Life, contract: Contract) -> list[Milestone]:
+def _to_do(life: ProjectHistory, contract: Contract) -> list[Milestone]:
     return [one for one in contract.milestones if one.verified is None and life.exact]
 
 
-def _resumed(life: Life, told: Disclosure) -> None:
+def _resumed(life: ProjectHistory, told: Disclosure) -> None:
     days = told.facts.get("days", 0)
     if life.running is not None and days:
         number = 1 + sum(one.id.startswith("S") for one in life.running.changes)
@@ -293,48 +293,48 @@ def _resumed(life: Life, told: Disclosure) -> None:
             milestone.moved += days
 
 
-def _vary_ended(life: Life, told: Disclosure) -> None:
+def _vary_ended(life: ProjectHistory, told: Disclosure) -> None:
     if (variation := _variation(life, told)) is not None:
         variation.state = told.facts.get("state", "ended")
 
 
-def _accepted(life: Life, told: Disclosure) -> None:
+def _accepted(life: ProjectHistory, told: Disclosure) -> None:
     life.acceptance = told
 
 
-def _sent_on(life: Life, told: Disclosure) -> None:
+def _sent_on(life: ProjectHistory, told: Disclosure) -> None:
     if voids_acceptance(told) and not life.earlier:
         life.acceptance = None
     if told.facts.get("became") == "procuring" and life.exact and (life.code, told.at) not in life.money_left:
         _replaced(life, told)
 
 
-def _settled(life: Life, told: Disclosure) -> None:
+def _settled(life: ProjectHistory, told: Disclosure) -> None:
     life.settlement, life.owed_back_fen = told, old_advances.owed_back(life)
     _ended(life, told)
 
 
-def _evaluated(life: Life, told: Disclosure) -> None:
+def _evaluated(life: ProjectHistory, told: Disclosure) -> None:
     life.evaluations.append(told)
     if life.stage in ("settled", "evaluating") and (told.facts or not life.exact):
         life.stage = "closed" if told.facts.get("good") else "closed_with_reservations"
 
 
-def _terminated(life: Life, told: Disclosure) -> None:
+def _terminated(life: ProjectHistory, told: Disclosure) -> None:
     life.terminated = told
     if life.running is None:
         _award_fell(life, told)
     _ended(life, told)
 
 
-def _reclaimed(life: Life, told: Disclosure) -> None:
+def _reclaimed(life: ProjectHistory, told: Disclosure) -> None:
     back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
     contract = _named(life, told) if "contract" in told.facts else old_advances.owing(life, told, back)
     unknown = (p.firm for p in reversed(life.payments) if p.contract is None and p.kind == "advance")
     _transact(life, told, contract, contract.firm if contract else next(unknown, {}), -back)
 
 
-def _struck(life: Life, told: Disclosure) -> None:
+def _struck(life: ProjectHistory, told: Disclosure) -> None:
     """Only what was counted is taken back."""
     numbers = told.facts.get("struck", ())
     for made in life.seen:
@@ -346,15 +346,15 @@ def _struck(life: Life, told: Disclosure) -> None:
             _transact(life, told, one.contract, one.firm, -one.fen)
 
 
-def _penalized(life: Life, told: Disclosure) -> None:
+def _penalized(life: ProjectHistory, told: Disclosure) -> None:
     life.penalty_fen += _moved(told, to="pool")
 
 
-def _late(life: Life, told: Disclosure) -> None:
+def _late(life: ProjectHistory, told: Disclosure) -> None:
     life.overdue += 1
 
 
-STEPS: dict[str, Callable[[Life, Disclosure], None]] = {
+STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {
     "money.commit": _funded,
     "money.contribute": _contributed,
     "project.invite": _invited,

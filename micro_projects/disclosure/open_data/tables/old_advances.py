@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-    from micro_projects.disclosure.open_data.tables.life import Life
+    from micro_projects.disclosure.open_data.tables.life import ProjectHistory
     from micro_projects.disclosure.open_data.tables.life_parts import Contract
 
 REPLACED = "换下的承接单位"  # zh only
 """How the sentence of `money.reclaim` calls a replaced firm; its contract's number follows, but not in the oldest."""
 
 
-def owing(life: Life, told: Disclosure, back: int) -> Contract | None:
+def owing(life: ProjectHistory, told: Disclosure, back: int) -> Contract | None:
     """The contract that its sentence names, else the ended one that owes as much."""
     ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
     named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
@@ -22,7 +22,7 @@ def owing(life: Life, told: Disclosure, back: int) -> Contract | None:
     return min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
 
 
-def owed_back(life: Life) -> int:
+def owed_back(life: ProjectHistory) -> int:
     """What firms whose contracts have ended still owe; nothing where facts that tell it are withheld."""
     telling = ("project.milestone", "money.reclaim", "money.reverse")
     if not all(one.facts for one in life.seen if one.kind in telling):
@@ -34,7 +34,7 @@ def _was_replaced(contract: Contract) -> bool:
     return contract.ended is not None and contract.ended.kind == "money.replace"
 
 
-def _unearned(life: Life, contract: Contract) -> int:
+def _unearned(life: ProjectHistory, contract: Contract) -> int:
     """What of its advance a firm still has beyond its verified work."""
     paid = sum(
         p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed

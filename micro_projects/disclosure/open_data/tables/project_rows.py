@@ -8,14 +8,14 @@ from datetime import date
 from typing import Any
 
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.life import Life
+from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.life_parts import Contract, Milestone
 from micro_projects.disclosure.open_data.tables.writing import instant, local_day, yuan
 
 Row = dict[str, Any]
 
 
-def _lives(data: Dataset) -> list[Life]:
+def _lives(data: Dataset) -> list[ProjectHistory]:
     return [life for life in data.lives.values() if data.is_mine(life.code) and life.approved is not None]
 
 
@@ -25,7 +25,7 @@ def projects(data: Dataset) -> Iterator[Row]:
         yield _of_life(life) | _of_contract(data, life) | _of_ending(data, life)
 
 
-def _of_life(life: Life) -> Row:
+def _of_life(life: ProjectHistory) -> Row:
     assert life.approved is not None
     return {
         "code": life.code,
@@ -47,7 +47,7 @@ def _of_life(life: Life) -> Row:
     }
 
 
-def _of_contract(data: Dataset, life: Life) -> Row:
+def _of_contract(data: Dataset, life: ProjectHistory) -> Row:
     contract = life.contract
     if contract is None:
         return {}
@@ -71,7 +71,7 @@ def _of_contract(data: Dataset, life: Life) -> Row:
     }
 
 
-def _of_ending(data: Dataset, life: Life) -> Row:
+def _of_ending(data: Dataset, life: ProjectHistory) -> Row:
     row: Row = {"days_late": project_days_late(data, life)}
     if (accepted := life.acceptance) is not None:
         row |= {
@@ -86,7 +86,7 @@ def _of_ending(data: Dataset, life: Life) -> Row:
     return row
 
 
-def project_days_late(data: Dataset, life: Life) -> int | None:
+def project_days_late(data: Dataset, life: ProjectHistory) -> int | None:
     """Days from the contract's last day, as varied, to the acceptance (or to the data's own day)."""
     if life.contract is None or life.terminated is not None:
         return None
@@ -96,7 +96,7 @@ def project_days_late(data: Dataset, life: Life) -> int | None:
     return max(0, (done - life.contract.ends_on).days)
 
 
-def days_late(data: Dataset, life: Life, contract: Contract, milestone: Milestone) -> int | None:
+def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone: Milestone) -> int | None:
     """Days from a milestone's due day, as moved, to its verification (or the data's own day); None when it lapsed."""
     if milestone.verified is not None:
         done = local_day(milestone.verified.at)

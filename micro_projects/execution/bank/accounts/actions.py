@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
@@ -22,22 +22,26 @@ from micro_projects.execution.procurement.tie_queries import require_untied
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> PayeeAccount:
     """The firm says where it is paid. The account confirmed before stays in use until this one is."""
-    office = found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
+    office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
     permit(by, "bank.enter_account", office.place_id, office.path)
-    firm = found(award_queries.contractor_of(by.id), refusals.NO_FIRM)
+    firm = require_found(award_queries.contractor_of(by.id), refusals.NO_FIRM)
     require(rules.same_name(holder, firm.name), refusals.NOT_THE_FIRM, typed=holder, name=firm.name)
     live = queries.live_accounts(contractor=firm.id)
     account, is_new = _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)
     if is_new:
-        inbox.send(
-            [by.id], say(notifications.ENTERED, tail=account.tail), "/contractor/account", now, at_once=True
+        inbox.send_notification(
+            [by.id],
+            build_message(notifications.ENTERED, tail=account.tail),
+            "/contractor/account",
+            now,
+            at_once=True,
         )
     return account
 
@@ -66,11 +70,11 @@ def _enter(
     number, bank_code = rules.digits(details.number), rules.digits(details.bank_code)
     details = replace(details, number=number, bank_code=bank_code)
     require(rules.is_account_number(number), refusals.NOT_A_NUMBER)
-    wrapped = found(people.key_of(by.id), refusals.NO_FIRM)
+    wrapped = require_found(people.key_of(by.id), refusals.NO_FIRM)
     waiting, same = live.get("entered"), _same(live, holder, details)
     require(same is None or (waiting is not None and same is not waiting), refusals.SAME_ACCOUNT)
     if waiting is not None:
-        move(waiting, PAYEE_ACCOUNT, "replace", by=by, at=now)
+        apply_transition(waiting, PAYEE_ACCOUNT, "replace", by=by, at=now)
     if same is not None:
         return same, False
     account = PayeeAccount(
@@ -88,7 +92,7 @@ def _enter(
     )
     db.session.add(account)
     db.session.flush()
-    journal.write(by, "bank.enter_account", None, now, account=account.id, **whose)
+    journal.write_audit_entry(by, "bank.enter_account", None, now, account=account.id, **whose)
     return account, True
 
 
@@ -120,11 +124,11 @@ def confirm_account(
     require(not queries.is_used_elsewhere(account), refusals.ACCOUNT_ELSEWHERE)
     live = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
     if (before := live.get("confirmed")) is not None:
-        move(before, PAYEE_ACCOUNT, "replace", by=by, at=now)
+        apply_transition(before, PAYEE_ACCOUNT, "replace", by=by, at=now)
     account.checked_by, account.checked_at, account.called = by.id, now, called
-    move(account, PAYEE_ACCOUNT, "confirm", by=by, at=now)
+    apply_transition(account, PAYEE_ACCOUNT, "confirm", by=by, at=now)
     sentence = notifications.CONFIRMED if account.contractor_id else notifications.CONFIRMED_REFUND
-    _tell(whose, account, say(sentence, tail=account.tail, name=account.holder), now)
+    _tell(whose, account, build_message(sentence, tail=account.tail, name=account.holder), now)
 
 
 def refuse_account(
@@ -134,18 +138,18 @@ def refuse_account(
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     account.checked_by, account.checked_at, account.reason = by.id, now, reason
-    move(account, PAYEE_ACCOUNT, "refuse", by=by, at=now)
+    apply_transition(account, PAYEE_ACCOUNT, "refuse", by=by, at=now)
     sentence = notifications.REFUSED if account.contractor_id else notifications.REFUSED_REFUND
-    _tell(whose, account, say(sentence, tail=account.tail, name=account.holder, reason=reason), now)
+    _tell(whose, account, build_message(sentence, tail=account.tail, name=account.holder, reason=reason), now)
 
 
 def _tell(
     whose: queries.Served | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
 ) -> None:
     if isinstance(whose, SubjectRow):
-        inbox.send([account.person_id], sentence, f"/projects/{whose.code}/sources", now)
+        inbox.send_notification([account.person_id], sentence, f"/projects/{whose.code}/sources", now)
     else:
-        inbox.send([whose.firm.person_id], sentence, "/contractor/account", now)
+        inbox.send_notification([whose.firm.person_id], sentence, "/contractor/account", now)
 
 
 def open_account(by: Actor, place: Place, holder: str, details: Details, now: datetime) -> PayingAccount:
@@ -173,5 +177,5 @@ def open_account(by: Actor, place: Place, holder: str, details: Details, now: da
     )
     db.session.add(account)
     db.session.flush()
-    journal.write(by, "bank.open_account", None, now, account=account.id, place=place.id)
+    journal.write_audit_entry(by, "bank.open_account", None, now, account=account.id, place=place.id)
     return account

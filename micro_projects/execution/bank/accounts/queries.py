@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Subquery, and_, exists, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import PersonKey
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.contracts.models import Contract
@@ -20,12 +20,12 @@ from micro_projects.extensions import db
 def usable(account: Any, payee: Any) -> ColumnElement[bool]:
     """It is confirmed, in its payee's name of today, and its number was not erased with whoever entered it."""
     key = exists().where(PersonKey.person_id == account.person_id, PersonKey.wrapped.is_not(None))
-    return and_(account.state == fixed("confirmed"), account.holder == payee, key.correlate(account))
+    return and_(account.state == inline_literal("confirmed"), account.holder == payee, key.correlate(account))
 
 
 def counts(payee: Any) -> ColumnElement[bool]:
     """Of a `PayeeAccount` in a query: it is usable, or waits for its call."""
-    return (PayeeAccount.state == fixed("entered")) | usable(PayeeAccount, payee)
+    return (PayeeAccount.state == inline_literal("entered")) | usable(PayeeAccount, payee)
 
 
 def counting(

@@ -12,21 +12,21 @@ from micro_projects.execution.bank import queries, refusals
 from micro_projects.execution.bank.accounts import actions, refusal_pages
 from micro_projects.execution.bank.accounts import queries as account_queries
 from micro_projects.execution.bank.accounts.seals import Details
-from micro_projects.execution.bank.answering import answer
+from micro_projects.execution.bank.answering import handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Account, HeardBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.funds.pledges import queries as pledges
 from micro_projects.execution.funds.pledges.models import Pledge
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 
 
 def _mine(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
     """The contribution, when somebody may do this act in its project's place; refused otherwise."""
     project = pledges.project(code)
-    require(may(me(), act, project.place_id, project.path), NOT_ALLOWED)
+    require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return project, pledges.one(project.id, number).pledge
 
 
@@ -42,10 +42,10 @@ def refund_account(code: str, number: int) -> Any:
         typed = form.number.data, form.bank.data, form.bank_code.data, form.holder.data
         return Details(*(one or "" for one in typed))
 
-    return answer(
+    return handle_bank_form(
         "execution/bank/accounts/refund_account.html",
         form,
-        lambda now: actions.enter_refund_account(me(), project, pledge, details(), now),
+        lambda now: actions.enter_refund_account(get_actor(), project, pledge, details(), now),
         lambda: url_for("bank.refund_account", code=code, number=number),
         pledge=pledge,
         sources=url_for("funds.sources", code=code),
@@ -66,12 +66,12 @@ def check_refund_account(code: str, number: int) -> Any:
     if waiting is None and request.method != "POST":
         said["refused"] = account_queries.refused(pledge=pledge.id)
         return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **said)
-    account, form = found(waiting, refusals.NOT_WAITING), HeardBack()
-    return answer(
+    account, form = require_found(waiting, refusals.NOT_WAITING), HeardBack()
+    return handle_bank_form(
         "execution/bank/accounts/check_refund_account.html",
         form,
         lambda now: actions.confirm_account(
-            me(), project, account, form.heard.data or "", pledge.document, now
+            get_actor(), project, account, form.heard.data or "", pledge.document, now
         ),
         lambda: url_for("bank.check_refund_account", code=code, number=number),
         waiting=account,

@@ -11,22 +11,22 @@ from flask_babel import pgettext
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank import queries, refusals
 from micro_projects.execution.bank.accounts import actions
-from micro_projects.execution.bank.answering import answer
+from micro_projects.execution.bank.answering import handle_bank_form
 from micro_projects.execution.bank.forms import Reason
 from micro_projects.execution.bank.models import PayeeAccount
-from micro_projects.kernel.refusal import found, require
-from micro_projects.web.context import me
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.web.context import get_actor
 
 
 def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **words: Any) -> Any:
     """Show the form, or refuse the account that it was shown for."""
-    account, form = found(waiting, refusals.NOT_WAITING), Reason()
+    account, form = require_found(waiting, refusals.NOT_WAITING), Reason()
     meant = f"{account.tail} {account.entered_at.isoformat()}"
     require(request.form.get("meant", meant) == meant, refusals.ENTERED_ANEW, tail=account.tail)
-    return answer(
+    return handle_bank_form(
         "execution/bank/reason.html",
         form,
-        lambda now: actions.refuse_account(me(), whose, account, form.reason.data or "", now),
+        lambda now: actions.refuse_account(get_actor(), whose, account, form.reason.data or "", now),
         lambda: back,
         title=_("尾号%(tail)s的账户没有通过核实", tail=account.tail),
         label=pgettext("button", "不通过"),

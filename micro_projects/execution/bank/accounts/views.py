@@ -11,16 +11,16 @@ from micro_projects.execution.bank import queries, refusals
 from micro_projects.execution.bank.accounts import actions, refusal_pages
 from micro_projects.execution.bank.accounts import queries as account_queries
 from micro_projects.execution.bank.accounts.seals import Details
-from micro_projects.execution.bank.answering import answer, mine
+from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Account, CalledBack
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement.tie_queries import require_untied
 from micro_projects.execution.project import award_queries
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 
 
 def _details(form: Account) -> Details:
@@ -35,14 +35,14 @@ def _can_be_paid(firm: Contractor) -> bool:
 @allow("bank.enter_account")
 def firm_account() -> Any:
     """A firm's own: where it is paid, and what waits for the call."""
-    firm = award_queries.contractor_of(me().id)
+    firm = award_queries.contractor_of(get_actor().id)
     if firm is None:
         return redirect(url_for("projects.register_contractor"), 303)
     form = Account(holder=firm.name)
-    return answer(
+    return handle_bank_form(
         "execution/bank/accounts/firm_account.html",
         form,
-        lambda now: actions.enter_account(me(), form.holder.data or "", _details(form), now),
+        lambda now: actions.enter_account(get_actor(), form.holder.data or "", _details(form), now),
         lambda: url_for("bank.firm_account"),
         firm=firm,
         live=account_queries.counting(firm.name, contractor=firm.id),
@@ -55,7 +55,7 @@ def firm_account() -> Any:
 @allow("bank.check_account")
 def check_account(credit_code: str) -> Any:
     """Finance calls the firm back."""
-    firm = queries.served(credit_code, me())
+    firm = queries.served(credit_code, get_actor())
     live = queries.live_accounts(contractor=firm.firm.id)
     waiting = live.get("entered")
     if waiting is None and request.method != "POST":
@@ -66,15 +66,15 @@ def check_account(credit_code: str) -> Any:
             waiting=None,
             refused=account_queries.refused(contractor=firm.firm.id),
         )
-    account = found(waiting, refusals.NOT_WAITING)
-    require_untied(me().id, firm.firm.id, now())
+    account = require_found(waiting, refusals.NOT_WAITING)
+    require_untied(get_actor().id, firm.firm.id, now())
     known = queries.last_called(firm.firm.id)
     form = CalledBack(called=known or firm.firm.phone)
-    return answer(
+    return handle_bank_form(
         "execution/bank/accounts/check_account.html",
         form,
         lambda now: actions.confirm_account(
-            me(), firm, account, form.heard.data or "", form.called.data or "", now
+            get_actor(), firm, account, form.heard.data or "", form.called.data or "", now
         ),
         lambda: url_for("bank.check_account", credit_code=credit_code),
         firm=firm.firm,
@@ -89,7 +89,7 @@ def check_account(credit_code: str) -> Any:
 @allow("bank.check_account")
 def refuse_account(credit_code: str) -> Any:
     """The firm knew nothing of it."""
-    firm = queries.served(credit_code, me())
+    firm = queries.served(credit_code, get_actor())
     return refusal_pages.refuse(
         firm,
         queries.live_accounts(contractor=firm.firm.id).get("entered"),
@@ -105,13 +105,13 @@ def refuse_account(credit_code: str) -> Any:
 @allow("bank.open_account")
 def paying_account(place: str) -> Any:
     """The account that this place's projects are paid from."""
-    here = mine(place, "bank.open_account")
+    here = get_permitted_place(place, "bank.open_account")
     account = queries.paying_account(here.id)
     form = Account(holder=account.holder if account else "")
-    return answer(
+    return handle_bank_form(
         "execution/bank/accounts/paying_account.html",
         form,
-        lambda now: actions.open_account(me(), here, form.holder.data or "", _details(form), now),
+        lambda now: actions.open_account(get_actor(), here, form.holder.data or "", _details(form), now),
         lambda: url_for("bank.overview", place=place),
         place=here,
         paying=account,

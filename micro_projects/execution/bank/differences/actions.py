@@ -13,7 +13,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 AGREES = N_("截至%(year)d年%(month)d月底，账上付出%(ledger)s，银行流水付出%(bank)s，逐笔对上。")
 DIFFERS = N_(
@@ -29,9 +29,9 @@ def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
     last = (until - timedelta(seconds=1)).astimezone(ZONE)
     sums = {"ledger": compared.ledger.paid, "bank": compared.bank.paid}
     month = {"year": last.year, "month": last.month}
-    sentence = say(AGREES, **month, **sums)
+    sentence = build_message(AGREES, **month, **sums)
     if compared.count:
-        sentence = say(DIFFERS, **month, **sums, count=compared.count, sum=compared.sum)
+        sentence = build_message(DIFFERS, **month, **sums, count=compared.count, sum=compared.sum)
     disclose_about(
         cycle,
         "bank.reconciled",
@@ -49,4 +49,4 @@ def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
             "until": until.isoformat(),
         },
     )
-    journal.write(by, "bank.reconcile", cycle.ref, now, differences=compared.count)
+    journal.write_audit_entry(by, "bank.reconcile", cycle.ref, now, differences=compared.count)

@@ -63,7 +63,9 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     went out with as much, whether by a line of its own or within an order's.
     """
     first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
-    asked = _select_foreign(cycle.id, people.above(cycle.path), first, end, ended=until is not None)
+    asked = _select_foreign(
+        cycle.id, people.list_ancestor_paths(cycle.path), first, end, ended=until is not None
+    )
     found: dict[int, Foreign] = {}
     out: dict[int, Foreign] = {}
     for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(*asked):
@@ -120,7 +122,7 @@ def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
     query = (
         select(PayingAccount, BankStatement.digest, *covered)
         .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
-        .where(PayingAccount.path.in_(people.above(path)))
+        .where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
     )
     of: dict[PayingAccount, list[Covered]] = {}
     rows: Sequence[Any] = db.session.execute(query).all()

@@ -20,13 +20,13 @@ from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import PAYMENT_KINDS
 from micro_projects.kernel.money_words import in_words
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, me_or_none, now
+from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.formatting import ZONE, day, moment
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 MOST = 50
 """How many differences of a kind the page lists; the sums hold all."""
@@ -55,7 +55,7 @@ def differences(place: str, year: int) -> Any:
         acts=ACTS,
         grounds=rules.SAID_GROUNDS,
         most=MOST,
-        looks=may(me_or_none(), "bank.look", community.id, community.path),
+        looks=may(get_actor_or_none(), "bank.look", community.id, community.path),
     )
 
 
@@ -64,8 +64,8 @@ def differences(place: str, year: int) -> Any:
 def received(code: str, number: int) -> Any:
     """The firm has its money."""
     project = projects.project(code)
-    with act() as at:
-        receipt_actions.confirm_receipt(me(), project, projects.payment(project.id, number), at)
+    with begin_write() as at:
+        receipt_actions.confirm_receipt(get_actor(), project, projects.payment(project.id, number), at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -73,16 +73,16 @@ def received(code: str, number: int) -> Any:
 @allow("bank.read")
 def receipt(code: str, number: int) -> Any:
     """The receipt on paper, to be stamped: no account and no person on it."""
-    return documents.printed(lambda: _receipt(code, number), f"{code}-P{number}")
+    return documents.send_pdf(lambda: _receipt(code, number), f"{code}-P{number}")
 
 
 def _receipt(code: str, number: int) -> Document:
-    whole = page_queries.whole(code)
+    whole = page_queries.load_project_page(code)
     request = projects.payment(whole.project.id, number)
-    way = found(order_payments.way(request.id), refusals.NO_RECEIPT)
+    way = require_found(order_payments.way(request.id), refusals.NO_RECEIPT)
     require(way.came_back_on is None and not way.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
-    received_at = found(way.received_at, refusals.NO_RECEIPT)
-    found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
+    received_at = require_found(way.received_at, refusals.NO_RECEIPT)
+    require_found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
     require(way.is_received, refusals.CONFIRMED_BEFORE_PAID)
     pieces = [
         documents.lead(

@@ -8,7 +8,7 @@ from datetime import datetime
 from sqlalchemy import select, update
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
@@ -24,13 +24,13 @@ from micro_projects.execution.procurement.tie_queries import require_untied_from
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
-from micro_projects.web.optimistic_lock import CHANGED, mark
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.optimistic_lock import CHANGED, hash_version
 
 
 def make_order(
@@ -41,11 +41,11 @@ def make_order(
     `shown` are the marks of the accounts that the form named: nothing goes to one confirmed since.
     """
     permit(by, "bank.order", place.id, place.path)
-    account = found(queries.paying_account(place.id), refusals.NO_PAYING_ACCOUNT)
+    account = require_found(queries.paying_account(place.id), refusals.NO_PAYING_ACCOUNT)
     require(chosen, refusals.NOTHING_CHOSEN)
     lines = [line for line in queries.to_order(account.path) if line.is_ready and line.code in chosen]
     require(len(lines) == len(set(chosen)), refusals.NOT_TO_ORDER)
-    require(shown is None or all(mark(line.account_id or 0) in shown for line in lines), CHANGED)
+    require(shown is None or all(hash_version(line.account_id or 0) in shown for line in lines), CHANGED)
     doubted = attempt_queries.not_to_order(place, lines)
     require(not doubted, refusals.PAID_BY_BANK, code=min(doubted, default=""))
     order = PaymentOrder(
@@ -69,9 +69,11 @@ def make_order(
         )
         for line in lines
     ]
-    bulk.put(OrderedPayment, "order_id payment_id refund_id account_id amount", rows)
+    bulk.insert_rows(OrderedPayment, "order_id payment_id refund_id account_id amount", rows)
     ref = Subject(ORDER.kind, order.id)
-    journal.write(by, "bank.order", ref, now, payments=[line.code for line in lines], fen=order.total.fen)
+    journal.write_audit_entry(
+        by, "bank.order", ref, now, payments=[line.code for line in lines], fen=order.total.fen
+    )
     return order
 
 
@@ -92,7 +94,7 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
         to = seals.details(line.wrapped, seals.PAYEE, line.account.sealed)
         party = Party(to.holder or line.account.holder, to.number, to.bank, to.bank_code)
         transfers.append(Transfer(party, line.ordered.amount, line.code, line.title))
-    journal.write(by, "bank.take_file", Subject(ORDER.kind, order.id), now, form=form)
+    journal.write_audit_entry(by, "bank.take_file", Subject(ORDER.kind, order.id), now, form=form)
     return Order(
         rules.order_code(place.code, order.number),
         Party(own.holder, payer.number, payer.bank, payer.bank_code),
@@ -119,7 +121,7 @@ def send_order(by: Actor, place: Place, order: PaymentOrder, now: datetime) -> N
     permit(by, "bank.send_order", place.id, place.path)
     require(order.state == "made", WRONG_STATE)
     _as_ordered(order)
-    move(order, ORDER, "send", by=by, at=now)
+    apply_transition(order, ORDER, "send", by=by, at=now)
 
 
 def not_paid(
@@ -139,18 +141,18 @@ def not_paid(
     require_untied_from_payees(by.id, [line.ordered.payment_id for line in lines], now)
     if len(lines) == len(there):
         order.reason = reason
-        move(order, ORDER, "turn_down", by=by, at=now)
+        apply_transition(order, ORDER, "turn_down", by=by, at=now)
     for line in lines:
         line.ordered.dropped_at, line.ordered.unpaid = now, reason
     db.session.flush()
     ref = Subject(ORDER.kind, order.id)
-    journal.write(by, "bank.not_paid", ref, now, payments=[line.code for line in lines])
+    journal.write_audit_entry(by, "bank.not_paid", ref, now, payments=[line.code for line in lines])
     others = {h.person_id for h in people.holders(place.path, now, ("finance", "officer"))} - {by.id}
     for line in lines:
         facts = {"title": line.title, "amount": line.ordered.amount, "name": line.account.holder}
         page = "sources" if line.ordered.refund_id else f"payments/{line.number}"
-        words = say(notifications.NOT_PAID, **facts, reason=reason)
-        inbox.send(others, words, f"/projects/{line.project}/{page}", now, at_once=True)
+        words = build_message(notifications.NOT_PAID, **facts, reason=reason)
+        inbox.send_notification(others, words, f"/projects/{line.project}/{page}", now, at_once=True)
 
 
 def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: datetime) -> None:
@@ -162,7 +164,7 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
             by.id, [line.ordered.payment_id for line in queries.in_order(order.id)], now
         )
     order.reason = reason
-    move(order, ORDER, "call_off", by=by, at=now)
+    apply_transition(order, ORDER, "call_off", by=by, at=now)
     db.session.execute(
         update(OrderedPayment)
         .where(OrderedPayment.order_id == order.id, OrderedPayment.dropped_at.is_(None))
@@ -182,7 +184,7 @@ def _file_was_taken(order: PaymentOrder) -> bool:
 def restored(since: datetime, now: datetime) -> None:
     """The database is as it was at `since`; the bank is not. Finance hears of it, for each account in use."""
     paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
-    words = say(notifications.RESTORED, since={"moment": since.isoformat()})
+    words = build_message(notifications.RESTORED, since={"moment": since.isoformat()})
     for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():
         finance = {one.person_id for one in people.holders(place.path, now, ("finance",))}
-        inbox.send(finance, words, f"/c/{place.code}/bank", now, at_once=True)
+        inbox.send_notification(finance, words, f"/c/{place.code}/bank", now, at_once=True)

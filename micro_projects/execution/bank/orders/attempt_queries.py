@@ -124,7 +124,7 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
 
 def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
     sums = {amount for one in tried for amount in (one.amount, *one.orders.values())}
-    accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.above(path)))
+    accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
     query = (
         select(BankLine, BankMatch, Posting.voucher_id)
         .outerjoin(BankMatch, BankMatch.line_id == BankLine.id)

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from micro_projects.execution.bank.orders.files import Order, Transfer
-from micro_projects.kernel.refusal import N_, Refusal, found, require
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.tables import read_workbook
-from micro_projects.tables.columns import plain
+from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.headings import is_in_yuan
 from micro_projects.tables.saving import saved
 from micro_projects.tables.workbook import Value
@@ -33,7 +33,7 @@ text: 用途 附言 摘要 备注 备注信息 汇款用途 付款用途 转账�
 """  # zh only
 """What banks call each column of such a table; brackets and stars are left out. Another column stays empty."""
 _BY_NAME: Mapping[str, str] = {
-    plain(name): field
+    normalize_heading(name): field
     for field, names in (line.split(":") for line in _NAMES.strip().splitlines())
     for name in names.split()
 }
@@ -106,14 +106,14 @@ def read(data: bytes) -> Form:
                 amount = next(place for place, field in places.items() if field == "amount")
                 require(is_in_yuan(sheet, row, amount), NOT_YUAN, heading=cells[amount])
                 return Form(data, sheet.name, row + 2, places)
-    return found(None, NO_FORM)
+    return require_found(None, NO_FORM)
 
 
 def _places(cells: Sequence[Value]) -> dict[int, str]:
     """Each column once, at its first heading."""
     places: dict[int, str] = {}
     for place, cell in enumerate(cells):
-        field = _BY_NAME.get(plain(cell))
+        field = _BY_NAME.get(normalize_heading(cell))
         if field and field not in places.values():
             places[place] = field
     return places

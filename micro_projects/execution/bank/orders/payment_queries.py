@@ -10,7 +10,7 @@ from sqlalchemy import Executable, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.compat.tuples import unpacks_until
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -25,7 +25,7 @@ from micro_projects.execution.bank.queries import LIVE, PAID_OUT
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -127,7 +127,7 @@ class RefundWay(NamedTuple):
 
 def refund_ways(project_id: int) -> Sequence[RefundWay]:
     """All that a project gave back to its contributors, oldest first: one statement."""
-    debit, account = another(LedgerAccount, "debit"), another(PayeeAccount, "account")
+    debit, account = get_alias(LedgerAccount, "debit"), get_alias(PayeeAccount, "account")
     state = select(func.min(account.state)).where(account.pledge_id == Pledge.id, account.state.in_(LIVE))
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (
@@ -146,7 +146,7 @@ def refund_ways(project_id: int) -> Sequence[RefundWay]:
         .outerjoin(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
         .outerjoin(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
         .outerjoin(BankLine, BankLine.id == BankMatch.line_id)
-        .where(Pledge.project_id == project_id, stands())
+        .where(Pledge.project_id == project_id, is_not_reversed())
         .order_by(PledgeMove.id)
     )
     return [RefundWay(*row) for row in db.session.execute(query)]

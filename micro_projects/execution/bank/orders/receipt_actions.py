@@ -13,7 +13,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import NOT_YOUR_CONTRACT
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 
@@ -21,10 +21,10 @@ from micro_projects.web.access import permit
 def confirm_receipt(by: Actor, project: Project, payment: PaymentRequest, now: datetime) -> None:
     """Once the bank showed the payment, the firm it was for confirms it."""
     permit(by, "bank.confirm_receipt", project.place_id, project.path)
-    way = found(order_payments.way(payment.id), refusals.NOT_SHOWN)
+    way = require_found(order_payments.way(payment.id), refusals.NOT_SHOWN)
     require(way.firm_person == by.id, NOT_YOUR_CONTRACT)
     require(way.booked_on is not None and way.came_back_on is None, refusals.NOT_SHOWN)
     require(way.received_at is None and not way.is_reversed, WRONG_STATE)
     db.session.add(PaymentReceipt(payment_id=payment.id, by_id=by.id, at=now))
     db.session.flush()
-    journal.write(by, "bank.confirm_receipt", project.ref, now, number=payment.number)
+    journal.write_audit_entry(by, "bank.confirm_receipt", project.ref, now, number=payment.number)

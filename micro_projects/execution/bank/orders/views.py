@@ -11,7 +11,7 @@ from flask_babel import pgettext
 from wtforms.fields import SelectChoice
 
 from micro_projects.execution.bank import desk_queries, queries, refusals, rules
-from micro_projects.execution.bank.answering import answer, mine
+from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import ChoosePayments, NotPaid, Reason
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -24,12 +24,12 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.tables import LARGEST
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
-from micro_projects.web.formatting import named
-from micro_projects.web.optimistic_lock import mark
+from micro_projects.web.formatting import get_place_name
+from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.paging import after_id, page
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 FILES = {
     "xlsx": (as_xlsx, "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"),
@@ -47,7 +47,7 @@ AT_ONCE = 12
 @allow("bank.look")
 def overview(place: str) -> Any:
     """What waits, the orders, the statements."""
-    here, by = mine(place, "bank.look"), me()
+    here, by = get_permitted_place(place, "bank.look"), get_actor()
     account = queries.account_over(here.path)
     own = account is not None and account[0].place_id == here.id
     left = queries.to_order(here.path) if own else []
@@ -84,7 +84,7 @@ def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
 @allow("bank.order")
 def new_order(place: str) -> Any:
     """Choose what goes to the bank together."""
-    here = mine(place, "bank.order")
+    here = get_permitted_place(place, "bank.order")
     require(queries.paying_account(here.id), refusals.NO_PAYING_ACCOUNT)
     left = queries.to_order(here.path)
     doubted = attempt_queries.not_to_order(here, [one for one in left if one.is_ready])
@@ -94,16 +94,16 @@ def new_order(place: str) -> Any:
     form.payments.choices = [SelectChoice(code, _said(one)) for code, one in ready.items()]
     made: list[int] = []
     shown = request.form["accounts"].split() if "accounts" in request.form else None
-    return answer(
+    return handle_bank_form(
         "execution/bank/new_order.html",
         form,
         lambda now: made.append(
-            order_actions.make_order(me(), here, form.payments.data or [], now, shown).number
+            order_actions.make_order(get_actor(), here, form.payments.data or [], now, shown).number
         ),
         lambda: url_for("bank.order", place=place, number=made[0]),
         place=here,
         ready=list(ready.values()),
-        accounts=" ".join(sorted({mark(one.account_id or 0) for one in ready.values()})),
+        accounts=" ".join(sorted({hash_version(one.account_id or 0) for one in ready.values()})),
         sum=Money.sum(one.amount for one in ready.values()),
         later=len(payable) - len(ready),
         blocked=[one for one in left if not one.is_ready or one.code in doubted],
@@ -125,7 +125,7 @@ def _said(one: ToOrder) -> str:
 @allow("bank.look")
 def order(place: str, number: int) -> Any:
     """One order with its payments."""
-    here, by = mine(place, "bank.look"), me()
+    here, by = get_permitted_place(place, "bank.look"), get_actor()
     one = queries.order(here.id, number)
     lines = queries.in_order(one.id)
     waiting = lines if one.state == "made" else []
@@ -149,15 +149,15 @@ def order(place: str, number: int) -> Any:
 @allow("bank.take_file")
 def take_file(place: str, number: int) -> Any:
     """The file for the bank: made now, sent once, kept nowhere."""
-    here = mine(place, "bank.take_file")
+    here = get_permitted_place(place, "bank.take_file")
     form = request.form.get("form", "")
     form = form if form in (*FILES, OWN) else "csv"
     write, media = FILES.get(form, FILES["xlsx"])
     if form == OWN:
         sent = request.files.get("template")
         write = layout.read(sent.stream.read(LARGEST + 1) if sent else b"").filled
-    with act() as now:
-        made = order_actions.take_file(me(), here, queries.order(here.id, number), form, now)
+    with begin_write() as now:
+        made = order_actions.take_file(get_actor(), here, queries.order(here.id, number), form, now)
     response = Response(write(made), mimetype=media)
     save_as(response, f"{made.code}.{'xlsx' if form == OWN else form}")
     response.headers["Cache-Control"] = "no-store"
@@ -168,14 +168,14 @@ def take_file(place: str, number: int) -> Any:
 @allow("bank.send_order")
 def send_order(place: str, number: int) -> Any:
     """The bank has it: first what follows from saying so, then it is said."""
-    here = mine(place, "bank.send_order")
+    here = get_permitted_place(place, "bank.send_order")
     if request.method != "POST":
         one = queries.order(here.id, number)
         require(one.state == "made", WRONG_STATE)
         lines = queries.in_order(one.id)
         return render_template("execution/bank/send_order.html", place=here, order=one, lines=lines)
-    with act() as now:
-        order_actions.send_order(me(), here, queries.order(here.id, number), now)
+    with begin_write() as now:
+        order_actions.send_order(get_actor(), here, queries.order(here.id, number), now)
     return redirect(url_for("bank.order", place=place, number=number), 303)
 
 
@@ -183,7 +183,7 @@ def send_order(place: str, number: int) -> Any:
 @allow("bank.not_paid")
 def not_paid(place: str, number: int) -> Any:
     """The bank refused it, whole or in part."""
-    here, form = mine(place, "bank.not_paid"), NotPaid()
+    here, form = get_permitted_place(place, "bank.not_paid"), NotPaid()
     one, back = queries.order(here.id, number), url_for("bank.order", place=place, number=number)
     left = [line for line in queries.in_order(one.id) if line.is_out and not line.is_shown]
     form.payments.choices = [
@@ -198,11 +198,11 @@ def not_paid(place: str, number: int) -> Any:
         )
         for line in left
     ]
-    return answer(
+    return handle_bank_form(
         "execution/bank/not_paid.html",
         form,
         lambda now: order_actions.not_paid(
-            me(), here, one, form.payments.data or [], form.reason.data or "", now
+            get_actor(), here, one, form.payments.data or [], form.reason.data or "", now
         ),
         lambda: back,
         place=here,
@@ -214,16 +214,16 @@ def not_paid(place: str, number: int) -> Any:
 @allow("bank.call_off_order")
 def call_off(place: str, number: int) -> Any:
     """The bank never had it."""
-    here, form = mine(place, "bank.call_off_order"), Reason()
+    here, form = get_permitted_place(place, "bank.call_off_order"), Reason()
     one, back = queries.order(here.id, number), url_for("bank.order", place=place, number=number)
-    return answer(
+    return handle_bank_form(
         "execution/bank/reason.html",
         form,
-        lambda now: order_actions.call_off(me(), here, one, form.reason.data or "", now),
+        lambda now: order_actions.call_off(get_actor(), here, one, form.reason.data or "", now),
         lambda: back,
         title=_("作废付款单"),
         lede=_("只有还没有交给银行的才能作废。作废后，里面的款可以重新列单。"),
         label=pgettext("button", "作废"),
         back=back,
-        above=(_("%(place)s的银行账户", place=named(here)), url_for("bank.overview", place=place)),
+        above=(_("%(place)s的银行账户", place=get_place_name(here)), url_for("bank.overview", place=place)),
     )

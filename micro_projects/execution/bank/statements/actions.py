@@ -25,7 +25,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 _AS_IT_IS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
 _COLUMNS = " ".join(("id", "statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
@@ -50,8 +50,8 @@ def import_statement(
     for one in kept:
         came_back, of = _came_back(place, [*one.sent_back.values()], now), (one.id, account.id)
         rows = [_row(key, line, of, came_back.get(line["mark"])) for key, line in one.sent_back.items()]
-        bulk.put(BankLine, _COLUMNS, rows)  # the next statement asks which payments are still out
-        journal.write(
+        bulk.insert_rows(BankLine, _COLUMNS, rows)  # the next statement asks which payments are still out
+        journal.write_audit_entry(
             by, "bank.import_statement", None, now, place=place.id, statement=one.id, lines=one.lines
         )
     these = BankStatement.id.in_([one.id for one in kept])
@@ -105,7 +105,7 @@ def _statement(
 def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
     db.session.add_all(statement for statement, _fresh in kept)
     db.session.flush()
-    keys = iter(bulk.numbers(BankLine, sum(len(fresh) for _one, fresh in kept)))
+    keys = iter(bulk.reserve_ids(BankLine, sum(len(fresh) for _one, fresh in kept)))
     rows, written = [], []
     for statement, fresh in kept:
         lines, of = list(zip(fresh, keys, strict=False)), (statement.id, statement.account_id)
@@ -113,7 +113,7 @@ def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Writ
         written.append(
             _Written(statement.id, len(fresh), {key: line for line, key in lines if line["sent_back"]})
         )
-    bulk.put(BankLine, _COLUMNS, rows)
+    bulk.insert_rows(BankLine, _COLUMNS, rows)
     return written
 
 
@@ -150,7 +150,9 @@ def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[byt
 def _tell(payment: statement_queries.SentOut, now: datetime) -> None:
     project = projects.by_id(payment.project_id)
     request = projects.payment(project.id, payment.number)
-    sentence = say(notifications.CAME_BACK, title=project.title, number=payment.number, amount=payment.amount)
-    inbox.send(
+    sentence = build_message(
+        notifications.CAME_BACK, title=project.title, number=payment.number, amount=payment.amount
+    )
+    inbox.send_notification(
         [parties.payee(request)], sentence, f"/projects/{payment.project}/payments/{payment.number}", now
     )

@@ -23,7 +23,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -72,7 +72,7 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
 
 @built_once
 def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
-    debit, back = another(LedgerAccount, "debit"), another(Posting, "back")
+    debit, back = get_alias(LedgerAccount, "debit"), get_alias(Posting, "back")
     asked_back = or_(
         exists().where(
             AdvanceOwed.contract_id == PaymentRequest.contract_id,
@@ -154,7 +154,7 @@ def _refunds_out(path: str, amount: Money) -> Executable:
 
 def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str, str, Money]]:
     """The refunds among these that stand in no order: whose each is, its project's code and title, its sum."""
-    debit = another(LedgerAccount, "debit")
+    debit = get_alias(LedgerAccount, "debit")
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (
         select(Pledge, SubjectRow.code, Project.title, Posting.amount)
@@ -233,8 +233,8 @@ def called_back() -> ColumnElement[bool]:
 
     So too once it is matched to a reversal, which that word may have made possible.
     """
-    said, live = another(BankMatch, "called back"), another(BankMatch, "instead")
-    posting = another(Posting, "instead of called back")
+    said, live = get_alias(BankMatch, "called back"), get_alias(BankMatch, "instead")
+    posting = get_alias(Posting, "instead of called back")
     reverses = select(live.id).join(posting, posting.id == live.posting_id).where(posting.act == "reverse")
     reverses = reverses.where(live.line_id == said.line_id, live.undone_at.is_(None))
     stands = or_(and_(said.sent_back, said.undone_at.is_(None)), reverses.exists())

@@ -13,7 +13,7 @@ from datetime import date
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Table, Workbook, kinds
-from micro_projects.tables.columns import plain
+from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.headings import NUMBERED, SEVERAL_SHEETS, is_in_yuan, is_units
 from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.workbook import Sheet, Value
@@ -104,7 +104,7 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
 
     `told` says by hand which column a heading is: its key in `STATEMENT`, or nothing where it is left out.
     """
-    said = {plain(heading): key for heading, key in (told or {}).items()}
+    said = {normalize_heading(heading): key for heading, key in (told or {}).items()}
     closest: list[str] = []
     for sheets in book.ways():
         found = [(sheet, one) for sheet in sheets if (one := _on(sheet, said))]
@@ -129,8 +129,12 @@ def _closest(sheet: Sheet, said: Mapping[str, str]) -> list[str]:
 
 
 def _unknown(heading: Sequence[str], known: Collection[int], said: Mapping[str, str]) -> list[str]:
-    others = (text.line(cell) for at, cell in enumerate(heading) if at not in known)
-    return [name for name in others if plain(name) and plain(name) not in {*said, *NUMBERED, *_KNOWN}]
+    others = (text.clean_line(cell) for at, cell in enumerate(heading) if at not in known)
+    return [
+        name
+        for name in others
+        if normalize_heading(name) and normalize_heading(name) not in {*said, *NUMBERED, *_KNOWN}
+    ]
 
 
 def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
@@ -154,7 +158,9 @@ def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
         known = {*places.values(), *texts, *(set(range(len(heading))) - filled)}
         unread = _unknown([str(cell) for cell in heading], known, said)
         either_side = any(_OR_PAYER.search(str(cell)) for cell in heading)
-        return Found(above, rows, places, texts, width, plain(heading[places["on"]]), unread, either_side)
+        return Found(
+            above, rows, places, texts, width, normalize_heading(heading[places["on"]]), unread, either_side
+        )
     return None
 
 
@@ -176,16 +182,16 @@ def as_text(cell: Value) -> str:
         return f"{cell:.5E}" if abs(cell) >= 1e15 else f"{cell:.6f}".rstrip("0").rstrip(".")
     if isinstance(cell, date):
         return cell.isoformat()[:10]
-    typed = text.line(str(cell)).lstrip("'")
+    typed = text.clean_line(str(cell)).lstrip("'")
     quoted = re.fullmatch(r'="?([^"]*)"?', typed)
     return quoted[1] if quoted else typed
 
 
 def _places(heading: Sequence[str], said: Mapping[str, str]) -> tuple[dict[str, int], list[int]]:
     """Where each column is, by its surest name, and all that hold words. What a person `said` is surer."""
-    named = [plain(cell) for cell in heading]
+    named = [normalize_heading(cell) for cell in heading]
     own = {said[name]: at for at, name in enumerate(named) if said.get(name)}
-    whole = [plain(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
+    whole = [normalize_heading(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
     free = ["" if name in said else called for name, called in zip(named, whole, strict=True)]
     places = {}
     for column, names in COLUMNS.items():

@@ -19,9 +19,9 @@ from micro_projects.execution.bank.statements.columns import COLUMNS, HEADED_WIT
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.kernel.text import narrowed
+from micro_projects.kernel.text import normalize_width
 from micro_projects.tables import Note, kinds, read_workbook
-from micro_projects.tables.columns import plain
+from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.reading import UNREAD
 from micro_projects.tables.rows import Fault
 
@@ -205,7 +205,7 @@ def _is_foot(row: _Row, day: str) -> bool:
     if _DAY.fullmatch(row.cells["on"]):
         moved = any(row.cells.get(column, "").strip("-—") for column in ("out", "in", "amount"))
         return not moved and _CARRIED.search(row.text) is not None
-    return _FOOT.search(row.cells["first"]) is not None or plain(row.cells["on"]) == day
+    return _FOOT.search(row.cells["first"]) is not None or normalize_heading(row.cells["on"]) == day
 
 
 def _by_mark(rows: list[_Row]) -> list[_Row]:
@@ -313,7 +313,7 @@ def _amount(cells: Mapping[str, str]) -> Money:
 
 
 def _sum(typed: str) -> Money:
-    plain = narrowed(typed).replace(" ", "")
+    plain = normalize_width(typed).replace(" ", "")
     if plain in ("", "-", "--", "—"):
         return ZERO
     try:

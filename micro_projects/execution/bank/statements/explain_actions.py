@@ -106,7 +106,9 @@ class _Said(NamedTuple):
 
 def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
     count = _store(by, place, said, now)
-    journal.write(by, "bank.explain", None, now, place=place.id, lines=[one.line.id for one in said])
+    journal.write_audit_entry(
+        by, "bank.explain", None, now, place=place.id, lines=[one.line.id for one in said]
+    )
     return count
 
 
@@ -114,7 +116,7 @@ def _store(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int
     """Store explanations and count those in effect: in a month above the limit they wait for a second person."""
     db.session.flush()
     above = review_queries.find_months_to_review(place.id, [one.line for one in said])
-    at = bulk.stored(now)
+    at = bulk.encode_instant(now)
     matches, reviews = [], []
     for line, ground, reason, rule in said:
         row = (line.id, ground, reason, rule.id if rule else None, at)
@@ -123,8 +125,8 @@ def _store(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int
         else:
             matches.append((*row, by.id, rule is None, ""))
     columns = "line_id ground reason rule_id at by_id"
-    bulk.put(BankMatch, f"{columns} by_hand undone_reason", matches)
-    bulk.put(BankReview, columns, reviews)
+    bulk.insert_rows(BankMatch, f"{columns} by_hand undone_reason", matches)
+    bulk.insert_rows(BankReview, columns, reviews)
     return len(matches)
 
 
@@ -166,7 +168,7 @@ def remember(
     db.session.add(rule)
     db.session.flush()
     _explain_all(by, place, keys, there, ground, reason, now, rule)
-    journal.write(by, "bank.remember", None, now, place=place.id, rule=rule.number)
+    journal.write_audit_entry(by, "bank.remember", None, now, place=place.id, rule=rule.number)
     chosen = set(keys)
     explain_remembered(by, place, now, [one for one in waiting if one.key not in chosen])
     return rule
@@ -199,4 +201,4 @@ def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:
     require(rule.ended_at is None, refusals.RULE_ENDED)
     rule.ended_at, rule.ended_by = now, by.id
     db.session.flush()
-    journal.write(by, "bank.end_rule", None, now, place=place.id, rule=rule.number)
+    journal.write_audit_entry(by, "bank.end_rule", None, now, place=place.id, rule=rule.number)

@@ -26,7 +26,7 @@ from micro_projects.execution.funds.strikes.queries import may_be
 from micro_projects.execution.funds.strikes.standing_queries import struck_sums
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 MOST_NAMED = 2000
 """Lines that one statement names by their keys."""
@@ -169,7 +169,7 @@ def remembered(place_id: int, *, ended: bool = False) -> list[Remembered]:
 def rule(place_id: int, number: int) -> BankRule:
     """One rule; refused (404) when there is none."""
     query = select(BankRule).where(BankRule.place_id == place_id, BankRule.number == number)
-    return found(db.session.scalar(query), NO_SUCH)
+    return require_found(db.session.scalar(query), NO_SUCH)
 
 
 def next_number(place_id: int) -> int:

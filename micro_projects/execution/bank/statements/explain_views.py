@@ -13,7 +13,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.answering import mine
+from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import ExplainTogether, FindLike
 from micro_projects.execution.bank.statements import explain_actions, explain_queries, review_queries
@@ -21,18 +21,18 @@ from micro_projects.execution.bank.statements.explain_queries import Foreign
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day, money
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.route("/c/<place>/bank/lines/explain", methods=["GET", "POST"])
 @allow("bank.settle")
 def explain_lines(place: str) -> Any:
     """Choose lines that are alike, and say what they are; `look` only shows them."""
-    here, find, form = mine(place, "bank.settle"), FindLike(), ExplainTogether()
+    here, find, form = get_permitted_place(place, "bank.settle"), FindLike(), ExplainTogether()
     there = explain_queries.foreign(here)
     if request.method != "POST":
         _begin_like(find, there, request.args.get("like", ""))
@@ -47,9 +47,9 @@ def explain_lines(place: str) -> Any:
     def do(now: datetime) -> None:
         keys, said = form.lines.data or [], (form.ground.data, form.reason.data or "", now, only)
         if form.remember.data:
-            explain_actions.remember(me(), here, keys, (who, words), *said)
+            explain_actions.remember(get_actor(), here, keys, (who, words), *said)
         else:
-            explain_actions.explain_together(me(), here, keys, *said)
+            explain_actions.explain_together(get_actor(), here, keys, *said)
 
     def page(refused: Refused | None) -> str:
         return render_template(
@@ -59,7 +59,7 @@ def explain_lines(place: str) -> Any:
             form=form,
             count=len(found),
             limit=review_queries.get_limit(),
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
         )
 
     return page(None) if looks else handle_form(form, do, page, url_for("bank.undecided", place=place))
@@ -85,7 +85,7 @@ def _said(one: Foreign) -> str:
 @allow("bank.look")
 def line_rules(place: str) -> Any:
     """What lines are explained by themselves."""
-    here = mine(place, "bank.look")
+    here = get_permitted_place(place, "bank.look")
     return render_template(
         "execution/bank/statements/rules.html",
         place=here,
@@ -96,14 +96,14 @@ def line_rules(place: str) -> Any:
 
 
 def _may_settle(place: Place) -> bool:
-    return may(me(), "bank.settle", place.id, place.path)
+    return may(get_actor(), "bank.settle", place.id, place.path)
 
 
 @bp.post("/c/<place>/bank/rules/<int:number>/end")
 @allow("bank.settle")
 def end_line_rule(place: str, number: int) -> Any:
     """It explains nothing from now on."""
-    here = mine(place, "bank.settle")
-    with act() as now:
-        explain_actions.end_rule(me(), here, explain_queries.rule(here.id, number), now)
+    here = get_permitted_place(place, "bank.settle")
+    with begin_write() as now:
+        explain_actions.end_rule(get_actor(), here, explain_queries.rule(here.id, number), now)
     return redirect(url_for("bank.line_rules", place=place), 303)

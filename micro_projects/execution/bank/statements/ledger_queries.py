@@ -31,7 +31,7 @@ from micro_projects.execution.bank.statements.back_queries import PART_BACK
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -127,7 +127,7 @@ def _outer() -> Select[*tuple[Any, ...]]:
         .outerjoin(Project, Project.id == Posting.subject_id)
         .outerjoin(PaymentRequest, voucher)
         .outerjoin(PledgeMove, refund)
-        .where(crosses | (Posting.act == "reclaim"), stands())
+        .where(crosses | (Posting.act == "reclaim"), is_not_reversed())
         .order_by(Posting.id)
     )
 

@@ -28,9 +28,9 @@ from micro_projects.execution.project.refusals import TIED_TO_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CAME_BACK = "back:"
 """Before the code of a refund, for whoever says that a line is that refund on its way back."""
@@ -56,7 +56,9 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     _match(by, [(line.id, movement) for line, movement in sure], "", now)
     if sure:
         review_actions.supersede_pending(by, [line.id for line, _ in sure], now)
-        journal.write(by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in sure])
+        journal.write_audit_entry(
+            by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in sure]
+        )
     return len(sure) + explain_actions.explain_remembered(by, place, now)
 
 
@@ -78,7 +80,7 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
     told = statement_queries.matched_before([line for line, _ in lines]) if reason else set()
     parts = [part for _line, one in lines for part in one.parts or (one,) if told.isdisjoint(part.postings)]
     payees = statement_queries.payees({part.payment_id for part in parts if part.payment_id})
-    with inbox.together():
+    with inbox.batch_notifications():
         for part in parts:
             if part.refund_id is not None:
                 _tell_back(part, now)
@@ -98,15 +100,17 @@ def _confirmed_before(payment_id: int) -> int | None:
 
 def _tell(movement: Movement, payee: int, words: str, now: datetime) -> None:
     code, _, number = movement.code.rpartition("-P")
-    sentence = say(words, title=movement.title, number=int(number), amount=-movement.amount)
-    inbox.send([payee], sentence, f"/projects/{code}/payments/{number}", now)
+    sentence = build_message(words, title=movement.title, number=int(number), amount=-movement.amount)
+    inbox.send_notification([payee], sentence, f"/projects/{code}/payments/{number}", now)
 
 
 def _tell_back(movement: Movement, now: datetime) -> None:
     pledge = queries.pledge_of(movement.refund_id)
     code, _, _ = movement.code.rpartition("-R")
-    sentence = say(notifications.SENT_BACK, title=movement.title, name=pledge.name, amount=-movement.amount)
-    inbox.send([pledge.agreed_by], sentence, f"/projects/{code}/sources", now)
+    sentence = build_message(
+        notifications.SENT_BACK, title=movement.title, name=pledge.name, amount=-movement.amount
+    )
+    inbox.send_notification([pledge.agreed_by], sentence, f"/projects/{code}/sources", now)
 
 
 def settle(
@@ -125,25 +129,25 @@ def settle(
     if choice in rules.GROUNDS:
         explain_actions.explain_or_propose(by, place, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
-        match, out = found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
+        match, out = require_found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
         _out_and_back(by, [match], out, line, reason, now)
     elif choice.startswith(RETURN_OF):
         those = attempt_queries.may_have_come_back(place.path, line)
-        went = found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
+        went = require_found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, went.payments, now)
         _out_and_back(by, went.matches, went.line, line, reason, now)
-        with inbox.together():
+        with inbox.batch_notifications():
             for refund in back_queries.refunds_waiting(went.matches):
                 _tell_came_back(*refund, now)
     elif choice.startswith(CAME_BACK):
         _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:
         equal = (m for m in open_movements(account) if m.key == choice and m.amount == line.amount)
-        movement = found(next(equal, None), refusals.NOT_EQUAL)
+        movement = require_found(next(equal, None), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, [one.payment_id for one in movement.parts or (movement,)], now)
         require(not (own and firm_queries.paid_back(own, movement.postings)), TIED_TO_FIRM)
         _match(by, [(line.id, movement)], reason, now)
-    journal.write(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
+    journal.write_audit_entry(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
 
 def _out_and_back(
@@ -161,29 +165,29 @@ def _out_and_back(
 def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime) -> None:
     """What went back to a contributor came back from the bank: both lines are this, and it can be ordered anew."""
     back = {one.code: one for one in back_queries.refunds_out(place.path, line.amount)}
-    one = found(back.get(code), refusals.NOT_EQUAL)
+    one = require_found(back.get(code), refusals.NOT_EQUAL)
     _out_and_back(by, [one.match], one.line, line, reason, now)
     if one.ordered is not None:
         order = db.session.get_one(PaymentOrder, one.ordered.order_id)
         if not back_queries.went_by(order, one):
             return  # it was ordered anew already, and may be on its way
         if order.state == "made":  # nobody said so, but the bank had it
-            journal.move(order, rules.ORDER, "send", by=by, at=now)
+            journal.apply_transition(order, rules.ORDER, "send", by=by, at=now)
         one.ordered.dropped_at, one.ordered.unpaid = now, reason
         db.session.flush()
     _tell_came_back(one.pledge, one.project, one.title, line.amount, now)
 
 
 def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
-    words = say(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
-    inbox.send([pledge.agreed_by], words, f"/projects/{project}/sources", now)
+    words = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
+    inbox.send_notification([pledge.agreed_by], words, f"/projects/{project}/sources", now)
 
 
 def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: datetime) -> None:
     """A line was taken for the wrong thing: it waits for a decision again."""
     permit(by, "bank.undo_match", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
-    matched = found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
+    matched = require_found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
     said = back_queries.undone_together([one.match for one in matched])
     require_untied_from_payees(by.id, back_queries.paid_by(said), now)
     own = tied_firms(by.id, now)
@@ -191,4 +195,4 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     for match in said:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
     db.session.flush()
-    journal.write(by, "bank.undo_match", None, now, place=place.id, line=line.id)
+    journal.write_audit_entry(by, "bank.undo_match", None, now, place=place.id, line=line.id)

@@ -5,8 +5,8 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.indexes import by_thousands, index_of_given
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.indexes import index_of_given, limit_column_statistics
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.execution.bank.rules import GROUNDS, OUTSIDE, SENT_BACK
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -187,12 +187,12 @@ class BankReview(Base):
     """Set when it is rejected."""
 
 
-by_thousands(BankLine.statement_id)
+limit_column_statistics(BankLine.statement_id)
 
 for table in ("bank_statement", "bank_match", "bank_rule", "bank_review"):
     never_deleted(table)
 append_only("bank_line")
-guard(
+add_check_trigger(
     "bank_statement_adds_up",
     "bank_statement",
     when="UPDATE",
@@ -202,8 +202,8 @@ guard(
         "+ (SELECT COALESCE(SUM(l.amount), 0) FROM bank_line l WHERE l.statement_id = NEW.id)"
     ),
 )
-guard("bank_statement_starts", "bank_statement", when="INSERT", sqlite_if="NEW.whole")
-guard(
+add_check_trigger("bank_statement_starts", "bank_statement", when="INSERT", sqlite_if="NEW.whole")
+add_check_trigger(
     "bank_line_of_open_statement",
     "bank_line",
     when="INSERT",
@@ -232,7 +232,7 @@ _INSIDE = (
 )
 # A line is never more than its own sum, in its own direction, of money that left or entered the bank in its own places.
 # A repayment comes in whole with its first posting; each contributor's share of it goes out with its own.
-guard(
+add_check_trigger(
     "bank_match_equal",
     "bank_match",
     when="INSERT",
@@ -242,7 +242,7 @@ guard(
         of_q=_SHARES.format(p="q"),
     ),
 )
-guard(
+add_check_trigger(
     "bank_match_alone",
     "bank_match",
     when="INSERT",
@@ -251,7 +251,7 @@ guard(
         "AND (m.posting_id IS NULL OR NEW.posting_id IS NULL))"
     ),
 )
-guard(
+add_check_trigger(
     "bank_match_fixed",
     "bank_match",
     when="UPDATE",
@@ -261,7 +261,7 @@ guard(
         "OR COALESCE(NEW.rule_id, 0) <> COALESCE(OLD.rule_id, 0)"
     ),
 )
-guard(
+add_check_trigger(
     "bank_rule_fixed",
     "bank_rule",
     when="UPDATE",
@@ -270,7 +270,7 @@ guard(
         "OR NEW.ground <> OLD.ground OR NEW.sealed <> OLD.sealed OR NEW.reason <> OLD.reason"
     ),
 )
-guard(
+add_check_trigger(
     "bank_review_fixed",
     "bank_review",
     when="UPDATE",

@@ -35,7 +35,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 def is_known(account_id: int, digest: bytes) -> int | None:
@@ -84,7 +84,7 @@ def statements(place_id: int, before: int = 0, limit: int = 31) -> Sequence[Bank
 def statement(place_id: int, number: int) -> BankStatement:
     """One statement; refused (404) when there is none."""
     query = select(BankStatement).where(BankStatement.place_id == place_id, BankStatement.number == number)
-    return found(db.session.scalar(query), NO_SUCH)
+    return require_found(db.session.scalar(query), NO_SUCH)
 
 
 class BankRow(NamedTuple):
@@ -170,7 +170,7 @@ def lines_of(statement_id: int, after: int = 0, limit: int = 31) -> Sequence[Ban
 
 def line(place_id: int, statement_: int, number: int) -> BankRow:
     """One line; refused (404) when there is none."""
-    return BankRow(*found(db.session.execute(*_line(place_id, statement_, number)).first(), NO_SUCH))
+    return BankRow(*require_found(db.session.execute(*_line(place_id, statement_, number)).first(), NO_SUCH))
 
 
 @built_once

@@ -45,7 +45,7 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
     for review, match in zip(reviews, matches, strict=True):
         review.decided_by, review.decided_at, review.match_id = by.id, now, match.id
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "bank.confirm_explanation", None, now, place=place.id, lines=[one.line_id for one in reviews]
     )
 
@@ -59,7 +59,7 @@ def reject_explanations(
     for review in reviews:
         review.decided_by, review.decided_at, review.rejected_reason = by.id, now, reason
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "bank.reject_explanation", None, now, place=place.id, lines=[one.line_id for one in reviews]
     )
 
@@ -91,5 +91,7 @@ def read_lines(by: Actor, place: Place, line_ids: Collection[int], now: datetime
     permit(by, "bank.read_lines", place.id, place.path)
     rows = review_queries.list_lines(place.id, line_ids)
     require(rows, refusals.NO_SUCH)
-    journal.write(by, "bank.read_lines", None, now, place=place.id, lines=[row.line.id for row in rows])
+    journal.write_audit_entry(
+        by, "bank.read_lines", None, now, place=place.id, lines=[row.line.id for row in rows]
+    )
     return rows

@@ -11,7 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.people import queries as people
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.answering import mine
+from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import ReviewExplanations
 from micro_projects.execution.bank.statements import line_words, review_actions, review_queries
@@ -20,28 +20,30 @@ from micro_projects.execution.bank.statements.review_queries import Pending
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import day, money
 from micro_projects.web.paging import SIZE, after_id, page
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.route("/c/<place>/bank/reviews", methods=["GET", "POST"])
 @allow("bank.review")
 def review_explanations(place: str) -> Any:
     """Confirm or reject what somebody else said about bank lines."""
-    here, form = mine(place, "bank.review"), ReviewExplanations()
+    here, form = get_permitted_place(place, "bank.review"), ReviewExplanations()
 
     def decide(now: datetime) -> None:
         if "reject" in request.form:
-            review_actions.reject_explanations(me(), here, _read_ids("reviews"), form.reason.data or "", now)
+            review_actions.reject_explanations(
+                get_actor(), here, _read_ids("reviews"), form.reason.data or "", now
+            )
         else:
-            review_actions.confirm_explanations(me(), here, _read_ids("reviews"), now)
+            review_actions.confirm_explanations(get_actor(), here, _read_ids("reviews"), now)
 
     def render(refused: Refused | None) -> str:
-        pending = review_queries.list_pending(here.id, BankReview.by_id != me().id)
+        pending = review_queries.list_pending(here.id, BankReview.by_id != get_actor().id)
         names = people.names([one.review.by_id for one in pending])
         form.reviews.choices = [
             SelectChoice(str(one.review.id), _describe(one, names.get(one.review.by_id, "")))
@@ -55,7 +57,7 @@ def review_explanations(place: str) -> Any:
             form=form,
             limit=review_queries.get_limit(),
             is_full=len(pending) == rules.MOST_TOGETHER,
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
         )
 
     return handle_form(form, decide, render, url_for("bank.review_explanations", place=place))
@@ -94,9 +96,9 @@ def _describe(one: Pending, author: str) -> str:
 @allow("bank.look")
 def explained_lines(place: str) -> Any:
     """Lines explained as not project money; with ``month``, those of one month."""
-    here, month = mine(place, "bank.look"), request.args.get("month", type=_parse_month)
+    here, month = get_permitted_place(place, "bank.look"), request.args.get("month", type=_parse_month)
     rows = page(review_queries.list_explained(here.id, month, after_id(), SIZE + 1), lambda row: row.line.id)
-    may_settle = may(me(), "bank.settle", here.id, here.path)
+    may_settle = may(get_actor(), "bank.settle", here.id, here.path)
     return render_template(
         "execution/bank/statements/explained.html",
         place=here,
@@ -118,9 +120,9 @@ def _parse_month(text: str) -> date:
 @allow("bank.read_lines")
 def read_lines(place: str) -> Any:
     """Show an auditor the payee, bank text and reason of lines, in this response only."""
-    here = mine(place, "bank.read_lines")
-    with act() as now:
-        rows = review_actions.read_lines(me(), here, _read_ids("lines"), now)
+    here = get_permitted_place(place, "bank.read_lines")
+    with begin_write() as now:
+        rows = review_actions.read_lines(get_actor(), here, _read_ids("lines"), now)
     return render_template(
         "execution/bank/statements/details.html",
         place=here,

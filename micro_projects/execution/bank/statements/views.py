@@ -13,7 +13,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.community.people import pending_files
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries, refusals, rules
-from micro_projects.execution.bank.answering import answer, mine
+from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import Reason, Settle, Upload
 from micro_projects.execution.bank.models import PayingAccount
@@ -25,16 +25,22 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.bank.statements.columns import SAMPLE, STATEMENT
 from micro_projects.execution.bank.statements.rules import Read
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import lines
-from micro_projects.web.formatting import ZONE, named
-from micro_projects.web.import_feedback import FIRST, Asked, asked, note, told
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.formatting import ZONE, get_place_name
+from micro_projects.web.import_feedback import (
+    FIRST,
+    ColumnQuestions,
+    build_column_questions,
+    note,
+    read_column_choices,
+)
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.paging import SIZE, after_id, page
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 100
 """How many bad lines a page shows; the file is refused whole either way."""
@@ -42,7 +48,7 @@ MOST_FAULTS = 100
 
 def _accounts(place: Place) -> Sequence[PayingAccount]:
     """All that the place ever paid from, the one in use first."""
-    return found(queries.accounts(place.id) or None, refusals.NO_PAYING_ACCOUNT)
+    return require_found(queries.accounts(place.id) or None, refusals.NO_PAYING_ACCOUNT)
 
 
 @bp.route("/c/<place>/bank/statements/new", methods=["GET", "POST"])
@@ -52,7 +58,7 @@ def new_statement(place: str) -> Any:
 
     The page asks to look first (`look`): what was understood is shown, and a second press takes it over.
     """
-    here, form = mine(place, "bank.import_statement"), Upload()
+    here, form = get_permitted_place(place, "bank.import_statement"), Upload()
     accounts = _accounts(here)
     account = accounts[0]
     form.account.choices = [
@@ -65,24 +71,26 @@ def new_statement(place: str) -> Any:
         return _upload_page(here, account, form)
     if "token" not in request.form and not form.validate():
         return _upload_page(here, account, form), 422
-    data, token = pending_files.brought(form.file, f"bank:{here.code}")
-    said = told(STATEMENT)
+    data, token = pending_files.read_upload(form.file, f"bank:{here.code}")
+    said = read_column_choices(STATEMENT)
     try:
         today = now().astimezone(ZONE).date()
         read = statement_file.read(data, today, form.opening.data, form.closing.data, said)
         if read.faults:
             faults = [line_words.fault(one) for one in read.faults]
-            return _upload_page(here, account, form, faults, asked(STATEMENT, read, said), token), 422
+            return _upload_page(
+                here, account, form, faults, build_column_questions(STATEMENT, read, said), token
+            ), 422
         account = statement_file.account_of(accounts, read.statements, form.account.data or "")
         if request.form.get("look"):
             statement_file.is_own(account, read.statements)
-            return _look(here, account, form, read, token, asked(STATEMENT, read, said))
+            return _look(here, account, form, read, token, build_column_questions(STATEMENT, read, said))
         ready = statement_file.ready(account, data, read.statements)
-        with act() as at:
-            number = statement_actions.import_statement(me(), here, account, ready, at).number
+        with begin_write() as at:
+            number = statement_actions.import_statement(get_actor(), here, account, ready, at).number
     except Refused as refused:
-        form.file.errors = lines(refused)
-        ask = asked(STATEMENT, refused, said)
+        form.file.errors = format_refusal_lines(refused)
+        ask = build_column_questions(STATEMENT, refused, said)
         return _upload_page(here, account, form, (), ask, token), refused.refusal.status
     pending_files.drop(token)
     return redirect(url_for("bank.statement", place=place, number=number), 303)
@@ -92,14 +100,14 @@ def new_statement(place: str) -> Any:
 @allow("bank.import_statement")
 def statement_sample(place: str) -> Response:
     """An empty table with the usual headings."""
-    mine(place, "bank.import_statement")
+    get_permitted_place(place, "bank.import_statement")
     answer = Response("\ufeff" + SAMPLE, mimetype="text/csv")
     save_as(answer, "statement.csv")
     return answer
 
 
 def _look(
-    place: Place, account: PayingAccount, form: Upload, read: Read, token: str, asked: Asked | None
+    place: Place, account: PayingAccount, form: Upload, read: Read, token: str, asked: ColumnQuestions | None
 ) -> str:
     lines = [line for one in read.statements for line in one.lines]
     return render_template(
@@ -131,7 +139,7 @@ def _upload_page(
     account: PayingAccount,
     form: Upload,
     faults: Sequence[str] = (),
-    asked: Asked | None = None,
+    asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
     return render_template(
@@ -151,7 +159,7 @@ def _upload_page(
 @allow("bank.look")
 def statement(place: str, number: int) -> Any:
     """One statement: each line, and what it is."""
-    here = mine(place, "bank.look")
+    here = get_permitted_place(place, "bank.look")
     one = statement_queries.statement(here.id, number)
     rows = page(statement_queries.lines_of(one.id, after_id(), SIZE + 1), lambda row: row.line.number)
     return render_template(
@@ -160,12 +168,12 @@ def statement(place: str, number: int) -> Any:
         statement=one,
         rows=_told(here, rows.rows),
         next_key=rows.next_key,
-        may_settle=may(me(), "bank.settle", here.id, here.path),
+        may_settle=may(get_actor(), "bank.settle", here.id, here.path),
     )
 
 
 def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_words.Told]:
-    clear = may(me(), "bank.settle", place.id, place.path)
+    clear = may(get_actor(), "bank.settle", place.id, place.path)
     return line_words.told(place.path, rows, clear=clear)
 
 
@@ -173,7 +181,7 @@ def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_
 @allow("bank.look")
 def undecided(place: str) -> Any:
     """Lines that wait for somebody to say what they are."""
-    here = mine(place, "bank.look")
+    here = get_permitted_place(place, "bank.look")
     accounts = [one.id for one in _accounts(here)]
     rows = page(statement_queries.undecided_of(accounts, after_id(), SIZE + 1), lambda row: row.line.id)
     return render_template(
@@ -182,7 +190,7 @@ def undecided(place: str) -> Any:
         rows=_told(here, rows.rows),
         next_key=rows.next_key,
         matched=request.args.get("matched", type=int),
-        may_settle=may(me(), "bank.settle", here.id, here.path),
+        may_settle=may(get_actor(), "bank.settle", here.id, here.path),
     )
 
 
@@ -190,9 +198,9 @@ def undecided(place: str) -> Any:
 @allow("bank.match")
 def match(place: str) -> Any:
     """Look once more: the ledger may know by now what it did not."""
-    here = mine(place, "bank.match")
-    with act() as at:
-        matched = match_actions.match_lines(me(), here, _accounts(here)[0], at)
+    here = get_permitted_place(place, "bank.match")
+    with begin_write() as at:
+        matched = match_actions.match_lines(get_actor(), here, _accounts(here)[0], at)
     return redirect(url_for("bank.undecided", place=place, matched=matched), 303)
 
 
@@ -200,7 +208,7 @@ def match(place: str) -> Any:
 @allow("bank.settle")
 def settle(place: str, number: int, line: int) -> Any:
     """Say what one line is."""
-    here, form = mine(place, "bank.settle"), Settle()
+    here, form = get_permitted_place(place, "bank.settle"), Settle()
     row = statement_queries.line(here.id, number, line)
     account = next(one for one in _accounts(here) if one.id == row.line.account_id)
     compared = statement_queries.compared(row.line)
@@ -220,11 +228,11 @@ def settle(place: str, number: int, line: int) -> Any:
             for one in back_queries.refunds_out(here.path, row.line.amount)
         ]
     form.what.choices += [SelectChoice(ground, _(words)) for ground, words in rules.GROUNDS.items()]
-    return answer(
+    return handle_bank_form(
         "execution/bank/statements/line.html",
         form,
         lambda at: match_actions.settle(
-            me(), here, account, row.line, form.what.data, form.reason.data or "", at
+            get_actor(), here, account, row.line, form.what.data, form.reason.data or "", at
         ),
         lambda: url_for("bank.undecided", place=place),
         place=here,
@@ -241,17 +249,17 @@ def _taken_for(line_id: int) -> int:
 @allow("bank.undo_match")
 def undo_match(place: str, number: int, line: int) -> Any:
     """It was taken for the wrong thing."""
-    here, form = mine(place, "bank.undo_match"), Reason()
+    here, form = get_permitted_place(place, "bank.undo_match"), Reason()
     row = statement_queries.line(here.id, number, line)
     back = url_for("bank.statement", place=place, number=number)
-    shows(_taken_for(row.line.id))
+    record_version(_taken_for(row.line.id))
 
     def do(at: datetime) -> None:
         if matched := _taken_for(row.line.id):
             require_unchanged(matched)
-        match_actions.undo_match(me(), here, row.line, form.reason.data or "", at)
+        match_actions.undo_match(get_actor(), here, row.line, form.reason.data or "", at)
 
-    return answer(
+    return handle_bank_form(
         "execution/bank/reason.html",
         form,
         do,
@@ -260,5 +268,5 @@ def undo_match(place: str, number: int, line: int) -> Any:
         lede=_("撤销后，这笔流水重新等人核对。"),
         label=_("撤销"),
         back=back,
-        above=(_("%(place)s的银行账户", place=named(here)), url_for("bank.overview", place=place)),
+        above=(_("%(place)s的银行账户", place=get_place_name(here)), url_for("bank.overview", place=place)),
     )

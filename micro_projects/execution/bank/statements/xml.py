@@ -173,14 +173,14 @@ def _line(entry: Element, detail: Element | None, on: date, amount: Money) -> Li
         of.said("RtrInf/AddtlInf"),
     ]
     returned = entry.said("RvslInd") == "true" or any(of.all("RtrInf"))
-    said = text.line(" ".join(dict.fromkeys(word for word in words if word)))
+    said = text.clean_line(" ".join(dict.fromkeys(word for word in words if word)))
     return Line(
         of.line,
         on,
         amount,
-        name=text.line(of.said(f"RltdPties/{other}/Nm", f"RltdPties/{other}/Pty/Nm")),
+        name=text.clean_line(of.said(f"RltdPties/{other}/Nm", f"RltdPties/{other}/Pty/Nm")),
         number=digits(of.said(f"RltdPties/{other}Acct/Id/Othr/Id", f"RltdPties/{other}Acct/Id/IBAN")),
         text=said,
-        serial=text.line(of.said("Refs/AcctSvcrRef") or entry.said("AcctSvcrRef", "NtryRef")),
+        serial=text.clean_line(of.said("Refs/AcctSvcrRef") or entry.said("AcctSvcrRef", "NtryRef")),
         sent_back=amount > Money(0) and (returned or says_sent_back(said)),
     )

@@ -10,7 +10,7 @@ from sqlalchemy import Executable, case, func, literal, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.expressions import starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.rules import Paid
@@ -43,7 +43,7 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
 
 @built_once
 def _posted(path: str, since: datetime, until: datetime) -> Executable:
-    debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
+    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
 
     def into(kind: str) -> Any:
         moved = case((debit.kind == kind, Posting.amount), (credit.kind == kind, -Posting.amount), else_=0)
@@ -73,7 +73,7 @@ def _posted(path: str, since: datetime, until: datetime) -> Executable:
 @built_once
 def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
     """In the same columns; each under the last advance of its contract, whose codes it has."""
-    other = another(PaymentRequest, "other")
+    other = get_alias(PaymentRequest, "other")
     last = select(func.max(other.id)).where(
         other.contract_id == Contract.id, other.kind == "advance", other.state == "released"
     )
@@ -98,7 +98,7 @@ def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
 @built_once
 def _struck(path: str) -> Executable:
     """When each repayment was recorded that was struck since; then its counter-entry in the same columns."""
-    other = another(PaymentRequest, "other")
+    other = get_alias(PaymentRequest, "other")
     last = select(func.max(other.id)).where(
         other.contract_id == Contract.id, other.kind == "advance", other.released_at <= Posting.at
     )

@@ -7,7 +7,7 @@ from typing import Any
 from flask import Response, render_template
 from flask_babel import gettext as _
 
-from micro_projects.execution.bank.answering import mine
+from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.vouchers import queries, register, rules
 from micro_projects.execution.bank.vouchers.pages import MOST, instants, sent, span
@@ -19,14 +19,14 @@ from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 
 
 @bp.get("/c/<place>/bank/vouchers")
 @allow("bank.voucher")
 def vouchers(place: str) -> Any:
     """The payments of a period with their codes, and the grants they are paid from."""
-    here, (since, until) = mine(place, "bank.voucher"), span()
+    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     payments = queries.paid(here.path, *instants(since, until))
     return render_template(
         "execution/bank/vouchers/vouchers.html",
@@ -39,7 +39,7 @@ def vouchers(place: str) -> Any:
         back=sum(not one.is_payment for one in payments),
         without=[one for one in payments if one.codes is None],
         grants=budget.grants(here.path, {one.cycle_id for one in payments}),
-        may_classify=may(me(), "project.classify", here.id, here.path),
+        may_classify=may(get_actor(), "project.classify", here.id, here.path),
     )
 
 
@@ -47,7 +47,7 @@ def vouchers(place: str) -> Any:
 @allow("bank.voucher")
 def voucher_file(place: str, form: str) -> Response:
     """The same as a file; refused while a payment has no codes."""
-    here, (since, until) = mine(place, "bank.voucher"), span()
+    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     payments = queries.paid(here.path, *instants(since, until))
     without = [one for one in payments if one.codes is None]
     require(not without, NOT_CODED, count=len(without))
@@ -59,7 +59,7 @@ def voucher_file(place: str, form: str) -> Response:
 @allow("bank.voucher")
 def invoice_register(place: str) -> Any:
     """Every invoice that was handed in."""
-    here, (since, until) = mine(place, "bank.voucher"), span()
+    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     found = invoices.register(here.path, *instants(since, until))
     standing = [one.request.amount for one in found if one.request.state not in VOID_PAYMENTS]
     return render_template(
@@ -79,7 +79,7 @@ def invoice_register(place: str) -> Any:
 @allow("bank.voucher")
 def invoice_file(place: str, form: str) -> Response:
     """The register as a file."""
-    here, (since, until) = mine(place, "bank.voucher"), span()
+    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     found = invoices.register(here.path, *instants(since, until))
     rows = (register.registered(one, _(PAYMENT_STATES[one.request.state])) for one in found)
     return sent(form, f"{here.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", register.HEADINGS, rows)

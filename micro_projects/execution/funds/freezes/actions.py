@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 FROZEN = {
     ("cycle", "court"): N_(
@@ -65,7 +65,7 @@ def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, 
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "funds.ask_freeze", Subject(owner.kind, owner.id), now, number=row.number)
+    journal.write_audit_entry(by, "funds.ask_freeze", Subject(owner.kind, owner.id), now, number=row.number)
     return row
 
 
@@ -75,15 +75,15 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     freeze_rules.MACHINE.target(row.state, "confirm")
     second = offices.second(by, cycle.path, "district", row.asked_by)
     row.confirmed_by, row.confirmed_at = by.id, now
-    journal.move(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
+    journal.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
     _disclose(cycle, row, second, now)
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """The order was recorded wrongly: nothing is stopped."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
-    journal.move(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
-    words = say(notifications.FREEZE_DECLINED, document=row.document)
+    journal.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
+    words = build_message(notifications.FREEZE_DECLINED, document=row.document)
     notifications.sent_back(by, row.asked_by, words, cycle, f"freezes/{row.number}", now)
 
 
@@ -93,7 +93,7 @@ def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: date
     require(document.strip(), rules.GROUNDS_NEEDED)
     freeze_rules.MACHINE.target(row.state, "ask_thaw")
     row.thaw_asked_by, row.thaw_document = by.id, document.strip()
-    journal.move(row, freeze_rules.MACHINE, "ask_thaw", by=by, at=now, owner=row.owner_id)
+    journal.apply_transition(row, freeze_rules.MACHINE, "ask_thaw", by=by, at=now, owner=row.owner_id)
 
 
 def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
@@ -102,7 +102,7 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     freeze_rules.MACHINE.target(row.state, "thaw")
     second = offices.second(by, cycle.path, "district", row.thaw_asked_by or 0)
     row.thawed_by = by.id
-    journal.move(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
+    journal.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
     _disclose(cycle, row, second, now)
     held = rounds.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
     if held and held[-1].state == "void":
@@ -113,10 +113,10 @@ def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """That paper lifts nothing: the money stays frozen."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "keep")
-    words = say(notifications.FREEZE_KEPT, document=row.thaw_document)
+    words = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
     notifications.sent_back(by, row.thaw_asked_by, words, cycle, f"freezes/{row.number}", now)
     row.thaw_asked_by, row.thaw_document = None, ""
-    journal.move(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
+    journal.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 
 
 def _disclose(cycle: Cycle, row: MoneyFreeze, second: str, now: datetime) -> None:
@@ -126,7 +126,9 @@ def _disclose(cycle: Cycle, row: MoneyFreeze, second: str, now: datetime) -> Non
     known = {"year": cycle.year} if owner.kind == "cycle" else {"code": owner.code}
     disclose(
         "money.thawed" if thawed else "money.frozen",
-        say(THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **known),
+        build_message(
+            THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **known
+        ),
         place_id=owner.place_id,
         path=owner.path,
         at=now,

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.execution.funds.freezes.rules import MACHINE
 from micro_projects.extensions import Base
 
@@ -58,9 +58,9 @@ class MoneyFreeze(HasState, Base):
     thawed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
 
 
-only_steps("money_freeze", MACHINE)
+enforce_transitions("money_freeze", MACHINE)
 never_deleted("money_freeze")
-guard(
+add_check_trigger(
     "money_freeze_fixed",
     "money_freeze",
     when="UPDATE",
@@ -71,7 +71,7 @@ guard(
     ),
 )
 # Frozen money stays where it is; what comes in from outside may still come.
-guard(
+add_check_trigger(
     "posting_frozen",
     "posting",
     when="INSERT",

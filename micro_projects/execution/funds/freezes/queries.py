@@ -14,7 +14,7 @@ from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.freezes.rules import IN_FORCE, NO_FREEZE, WAITING
 from micro_projects.execution.funds.rules import paper_number
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 
 class Frozen(NamedTuple):
@@ -48,7 +48,7 @@ def one(cycle_id: int, number: int) -> Frozen:
         .where(MoneyFreeze.cycle_id == cycle_id, MoneyFreeze.number == number)
     )
     row = db.session.execute(query).first()
-    return Frozen(*found(row, NO_FREEZE))
+    return Frozen(*require_found(row, NO_FREEZE))
 
 
 def in_force(*owner_ids: Any) -> ColumnElement[bool]:

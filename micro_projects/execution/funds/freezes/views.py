@@ -14,7 +14,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import offices
-from micro_projects.execution.funds.answering import answer, titles, trail
+from micro_projects.execution.funds.answering import answer, build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import AskFreeze, AskThaw
 from micro_projects.execution.funds.freezes import actions, queries, rules
@@ -23,8 +23,8 @@ from micro_projects.execution.funds.pledges.queries import project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -33,14 +33,14 @@ from micro_projects.web.preview import publish
 def new_freeze(place: str, year: int) -> Any:
     """Record an order to stop a cycle's or a project's money."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
-    require(may(me(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     whole = _("%(year)d年的全部资金，包括各个项目的", year=year)
     offered = {cycle.code: whole} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 
     def do(now: datetime) -> int:
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
-        return actions.ask(me(), cycle, owner, form.ground.data, form.document.data or "", now).number
+        return actions.ask(get_actor(), cycle, owner, form.ground.data, form.document.data or "", now).number
 
     return answer(
         form,
@@ -50,7 +50,7 @@ def new_freeze(place: str, year: int) -> Any:
         title=_("登记冻结资金"),
         lede=_("照法院或者审计机关的文书登记；财务确认以后立即冻结，并且公开。"),
         label=_("登记，交财务确认"),
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
     )
 
 
@@ -58,14 +58,14 @@ def new_freeze(place: str, year: int) -> Any:
 @allow("funds.read")
 def freeze(place: str, year: int, number: int) -> Any:
     """One freeze; before it is confirmed for the two offices only."""
-    community, cycle, who = places.place(place), cycles.cycle(place, year), me_or_none()
+    community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     row, kind, code = queries.one(cycle.id, number)
     works = may(who, "funds.confirm_freeze", cycle.place_id, cycle.path)
     require(works or row.confirmed_by is not None, rules.NO_FREEZE)
-    shows(row.thaw_document)
+    record_version(row.thaw_document)
     return render_template(
         "execution/funds/freeze.html",
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
         where={"place": place, "year": year, "number": number},
         row=row,
         kind=kind,
@@ -90,15 +90,15 @@ def ask_thaw(place: str, year: int, number: int) -> Any:
     """Record the paper that lifts it."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskThaw()
     row = queries.one(cycle.id, number).freeze
-    require(may(me(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     return answer(
         form,
-        lambda now: actions.ask_thaw(me(), cycle, row, form.document.data or "", now),
+        lambda now: actions.ask_thaw(get_actor(), cycle, row, form.document.data or "", now),
         url_for("funds.freeze", place=place, year=year, number=number),
         title=_("登记解冻资金"),
         lede=_("照解除冻结的文书登记；财务确认以后立即解冻，并且公开。"),
         label=_("登记，交财务确认"),
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
     )
 
 
@@ -119,5 +119,5 @@ def decide_freeze(place: str, year: int, number: int, step: str) -> Any:
         row = queries.one(cycle.id, number).freeze
         if row.state == "thaw_asked":
             require_unchanged(row.thaw_document)
-        STEPS[step](me(), cycle, row, at)
+        STEPS[step](get_actor(), cycle, row, at)
     return redirect(url_for("funds.freeze", place=place, year=year, number=number), 303)

@@ -10,7 +10,7 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.disclosure.facts.own_parts import person
+from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds import rules
@@ -26,7 +26,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 AGREED = N_("项目%(code)s约定公共资金以外的第%(number)d笔出资%(amount)s，签合同以前到账才算数。")
 ENDED = N_("项目%(code)s的第%(number)d笔出资约定%(amount)s已经撤销，没有钱到账。理由：%(reason)s")
@@ -65,8 +65,8 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "funds.agree", _ref(project), now, number=row.number, fen=row.amount.fen)
-    words = say(AGREED, code=project.code, number=row.number, amount=row.amount)
+    journal.write_audit_entry(by, "funds.agree", _ref(project), now, number=row.number, fen=row.amount.fen)
+    words = build_message(AGREED, code=project.code, number=row.number, amount=row.amount)
     facts = {"amount": row.amount.fen, "on_condition": row.condition, "reference": row.document}
     _disclose(project, "money.pledged", words, facts | _whose(row), now)
     return row
@@ -79,7 +79,7 @@ def require_unsigned(project: SubjectRow) -> None:
 
 def _whose(row: Pledge) -> dict[str, Any]:
     """A pledge in facts; a natural person's name is a part by itself."""
-    name = person(row.name_told) if row.party == "person" else row.name
+    name = mark_person_name(row.name_told) if row.party == "person" else row.name
     return {"name": name, "number": row.number, "party": row.party}
 
 
@@ -109,8 +109,8 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
     require(reason.strip(), rules.REASON_NEEDED)
     row.ended_at, row.ended_reason = now, reason.strip()
     db.session.flush()
-    journal.write(by, "funds.end_pledge", _ref(project), now, number=number)
-    words = say(ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason)
+    journal.write_audit_entry(by, "funds.end_pledge", _ref(project), now, number=number)
+    words = build_message(ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason)
     _disclose(project, "money.pledge_ended", words, {"number": number, "reason": row.ended_reason}, now)
 
 
@@ -127,7 +127,7 @@ def contribute(
     require(within, pledge_rules.OVER_PLEDGED, agreed=row.amount, arrived=arrived, amount=amount)
     require(not queries.has_arrived(row.id, amount, reference.strip()), pledge_rules.ARRIVED_ALREADY)
     move = _moved(row.id, "contribute", amount, reference.strip(), now)
-    words = say(ARRIVED, code=project.code, number=number, amount=amount)
+    words = build_message(ARRIVED, code=project.code, number=number, amount=amount)
     moves = [Move("contributed", "committed", amount, move.id)]
     post(by, "contribute", project, moves, words, now, facts=_whose(row) | {"reference": move.reference})
 

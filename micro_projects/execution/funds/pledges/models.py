@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.funds.strikes.models import unstruck
 from micro_projects.extensions import Base
@@ -42,7 +42,7 @@ class Pledge(Base):
     ended_at: Mapped[datetime | None]
     ended_reason: Mapped[str | None]
     name_told: Mapped[str] = column_property(
-        telling.told(name, "project", project_id, "money.pledged", "person", at=agreed_at)
+        telling.redact_column(name, "project", project_id, "money.pledged", "person", at=agreed_at)
     )
 
 
@@ -67,7 +67,7 @@ class PledgeMove(Base):
 
 never_deleted("pledge")
 append_only("pledge_move")
-guard(
+add_check_trigger(
     "pledge_fixed",
     "pledge",
     when="UPDATE",
@@ -80,7 +80,7 @@ guard(
     ),
 )
 # Never more than was agreed comes in, never more than came in goes back. What was struck never moved.
-guard(
+add_check_trigger(
     "pledge_move_in",
     "pledge_move",
     when="INSERT",
@@ -91,7 +91,7 @@ guard(
         f"FROM pledge_move m WHERE m.pledge_id = p.id AND m.act = 'contribute' AND {unstruck('m')}))"
     ),
 )
-guard(
+add_check_trigger(
     "pledge_move_back",
     "pledge_move",
     when="INSERT",
@@ -103,7 +103,7 @@ guard(
     ),
 )
 # Whose money it is that comes in or goes back is known of every fen; a counter-entry names the posting that says it.
-guard(
+add_check_trigger(
     "posting_pledged",
     "posting",
     when="INSERT",
@@ -115,7 +115,7 @@ guard(
     ),
 )
 # Before the contract the project's money lies in `committed`; signing empties it.
-guard(
+add_check_trigger(
     "posting_before_contract",
     "posting",
     when="INSERT",

@@ -15,7 +15,7 @@ from micro_projects.execution.funds.rules import bank_reference
 from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 STANDS = unstruck(PledgeMove.act, PledgeMove.id)
 """Of a `PledgeMove` in a query: no counter-entry took it back."""
@@ -75,7 +75,9 @@ def contributed(project_id: Any) -> ScalarSelect[Any]:
 
 def one(project_id: int, number: int) -> Pledged:
     """One pledge; refused (404) when there is none."""
-    return found(next((p for p in of_project(project_id) if p.pledge.number == number), None), NO_PLEDGE)
+    return require_found(
+        next((p for p in of_project(project_id) if p.pledge.number == number), None), NO_PLEDGE
+    )
 
 
 def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
@@ -88,7 +90,7 @@ def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
 def project(code: str) -> SubjectRow:
     """The project of that code; refused (404) when there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == "project", SubjectRow.code == code)
-    return found(db.session.scalar(query), NO_PROJECT)
+    return require_found(db.session.scalar(query), NO_PROJECT)
 
 
 def next_number(project_id: int) -> int:

@@ -20,7 +20,7 @@ from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.forms import Form
 
 
@@ -29,7 +29,7 @@ from micro_projects.web.forms import Form
 def sources(code: str) -> Any:
     """Who pays for a project, how much of it arrived, and what went back."""
     project = queries.project(code)
-    balances, pledged, who = ledger.balances(project.id), queries.of_project(project.id), me_or_none()
+    balances, pledged, who = ledger.balances(project.id), queries.of_project(project.id), get_actor_or_none()
     unsigned = balances.get("committed", ZERO) > ZERO
     parts = calls.emit("refund_parts", "project", project, who)
     return render_template(
@@ -53,7 +53,7 @@ def _title(project: SubjectRow) -> str:
 
 def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime], Any], **words: Any) -> Any:
     project = queries.project(code)
-    require(may(me(), act, project.place_id, project.path), NOT_ALLOWED)
+    require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return answer(
         form,
         lambda now: do(project, now),
@@ -76,7 +76,7 @@ def new_pledge(code: str) -> Any:
         typed = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
         party, name, amount, condition, document = typed
         terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")
-        actions.agree(me(), project, terms, now)
+        actions.agree(get_actor(), project, terms, now)
 
     return _answer(
         code,
@@ -97,7 +97,7 @@ def contribute(code: str, number: int) -> Any:
 
     def do(project: SubjectRow, now: datetime) -> None:
         amount, reference = form.amount.data or ZERO, form.reference.data or ""
-        actions.contribute(me(), project, number, amount, reference, now)
+        actions.contribute(get_actor(), project, number, amount, reference, now)
 
     return _answer(
         code,
@@ -117,7 +117,7 @@ def end_pledge(code: str, number: int) -> Any:
     form = Because()
 
     def do(project: SubjectRow, now: datetime) -> None:
-        actions.end(me(), project, number, form.reason.data or "", now)
+        actions.end(get_actor(), project, number, form.reason.data or "", now)
 
     return _answer(
         code,

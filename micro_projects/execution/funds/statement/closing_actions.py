@@ -18,7 +18,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 RETURNED = N_("%(year)d年度结束，剩余%(amount)s退回财政。")
 CARRIED = N_("%(year)d年度结束，按实施细则的比例，余款中的%(amount)s结转下一年度资金。")
@@ -38,9 +38,16 @@ def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
     carried = cycle.pack.share(cycle.pack.carry_over, whole)
     taken = rules.take(carried, left)
     moves = [Move(kind, "carried", money) for kind, money in taken.items()]
-    post(by, "carry", cycle.subject, moves, say(CARRIED, year=cycle.year, amount=carried), now)
+    post(by, "carry", cycle.subject, moves, build_message(CARRIED, year=cycle.year, amount=carried), now)
     moves = [Move(kind, "returned", money - taken[kind]) for kind, money in left.items()]
-    post(by, "return", cycle.subject, moves, say(RETURNED, year=cycle.year, amount=whole - carried), now)
+    post(
+        by,
+        "return",
+        cycle.subject,
+        moves,
+        build_message(RETURNED, year=cycle.year, amount=whole - carried),
+        now,
+    )
     following = closing_queries.running_after(cycle.place_id, cycle.year)
     if following is not None:
         bring(following, by, now)
@@ -50,7 +57,7 @@ def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
 def bring(cycle: Cycle, by: Actor, now: datetime) -> None:
     """What earlier years carried over comes into this one: at its opening, or at once when it runs already."""
     for one in closing_queries.waiting(cycle.place_id, cycle.year):
-        words = say(BROUGHT, before=one.code, amount=one.amount, year=cycle.year)
+        words = build_message(BROUGHT, before=one.code, amount=one.amount, year=cycle.year)
         moves = [Move("brought", "pool", one.amount)]
         facts = {"carried_from": one.code}
         post(by, "bring", cycle.subject, moves, words, now, facts=facts, voucher_id=one.cycle_id)
@@ -80,10 +87,10 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
         "since": since.isoformat(),
         "until": until.isoformat(),
     }
-    words = say(MONTH, year=since.year, month=since.month, count=len(lines), **sums)
+    words = build_message(MONTH, year=since.year, month=since.month, count=len(lines), **sums)
     entry = disclose_about(cycle, "money.month", words, at=now, facts=facts)
     _close(cycle, "month", since, until, entry)
-    journal.write(by, "funds.disclose_month", cycle.ref, now, year=since.year, month=since.month)
+    journal.write_audit_entry(by, "funds.disclose_month", cycle.ref, now, year=since.year, month=since.month)
 
 
 def close_past_years(by: Actor, now: datetime) -> None:
@@ -98,7 +105,7 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
         return  # no money ever came
     made = add_up(closing_queries.moved(cycle.id))
     balances = made.balances
-    words = say(
+    words = build_message(
         YEAR,
         year=cycle.year,
         came_in=Money(sum(fen for _, _, fen in made.came_in())),
@@ -107,7 +114,7 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **made.told()}
     entry = disclose_about(cycle, "money.year", words, at=now, facts=facts)
     _close(cycle, "year", since, now, entry)
-    journal.write(by, "funds.close_year", cycle.ref, now, year=cycle.year)
+    journal.write_audit_entry(by, "funds.close_year", cycle.ref, now, year=cycle.year)
 
 
 def _close(cycle: Cycle, kind: str, since: datetime, until: datetime, entry: LogEntry) -> None:

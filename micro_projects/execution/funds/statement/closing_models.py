@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 
 
@@ -38,14 +38,14 @@ class Closing(Base):
 
 
 append_only("closing")
-guard(
+add_check_trigger(
     "posting_closed",
     "posting",
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM closing c WHERE c.cycle_id = NEW.cycle_id AND NEW.at < c.ends_at)",
 )
 # What is carried over comes into one later year of the same community, whole and once.
-guard(
+add_check_trigger(
     "posting_brought",
     "posting",
     when="INSERT",

@@ -10,8 +10,8 @@ from sqlalchemy import Select, func, literal, select, text
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.expressions import fixed
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.expressions import inline_literal
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Log
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.statement.adding_up import Moved
@@ -56,7 +56,7 @@ def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], lis
 
 @built_once
 def _moved(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tuple[Any, ...]]:
-    debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
+    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
     later = literal(False) if whole else Posting.at > until
     return (
         select(
@@ -108,7 +108,7 @@ class Carried(NamedTuple):
 
 def waiting(place_id: int, before: int) -> Sequence[Carried]:
     """What waits of a community's years before a year."""
-    brought = another(Posting, "brought")
+    brought = get_alias(Posting, "brought")
     taken = select(brought.id).where(brought.act == "bring", brought.voucher_id == LedgerAccount.cycle_id)
     query = (
         select(LedgerAccount.cycle_id, SubjectRow.code, LedgerAccount.balance)
@@ -118,7 +118,7 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
             SubjectRow.place_id == place_id,
             Cycle.year < before,
             LedgerAccount.kind == "carried",
-            LedgerAccount.balance > fixed(0),
+            LedgerAccount.balance > inline_literal(0),
             ~taken.exists(),
         )
         .order_by(Cycle.year)
@@ -128,7 +128,7 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
 
 def ended_open() -> Sequence[Cycle]:
     """Cycles that ended, and whose year is not closed."""
-    closed = select(Closing.cycle_id).where(Closing.kind == fixed("year"))
+    closed = select(Closing.cycle_id).where(Closing.kind == inline_literal("year"))
     query = select(Cycle).where(Cycle.state == "ended", Cycle.id.not_in(closed))
     return db.session.scalars(query.order_by(Cycle.year, Cycle.id)).all()
 

@@ -11,7 +11,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds import rules
-from micro_projects.execution.funds.answering import titles, trail
+from micro_projects.execution.funds.answering import build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.statement import closing_queries as queries
 from micro_projects.execution.funds.statement.adding_up import Statement, add_up
@@ -51,7 +51,7 @@ def statement(place: str, year: int) -> Any:
     return render_template(
         "execution/funds/statement.html",
         **read,
-        trail=trail(read["place"], year),
+        trail=build_breadcrumbs(read["place"], year),
         where=where(made, year),
         used=used(made),
         total=received(made),
@@ -67,7 +67,7 @@ def statement(place: str, year: int) -> Any:
 @allow("funds.read")
 def statement_pdf(place: str, year: int) -> Any:
     """The same on paper."""
-    return documents.printed(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
+    return documents.send_pdf(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
 
 
 def _document(read: dict[str, Any], year: int) -> Document:

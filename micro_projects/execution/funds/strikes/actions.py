@@ -10,7 +10,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
 from micro_projects.cycles.models import Cycle
-from micro_projects.disclosure.facts.own_parts import person, said
+from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.execution.funds.actions import Move, post
 from micro_projects.execution.funds.models import Strike
 from micro_projects.execution.funds.rules import REASON_NEEDED
@@ -21,9 +21,9 @@ from micro_projects.execution.project.refusals import HAS_INTEREST
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import N_, found, require
+from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 STRUCK = {
     "contribute": N_("项目%(code)s登记到账的出资%(amount)s（第%(number)d号分录）记错了，已冲销。"),
@@ -69,7 +69,9 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     )
     db.session.add(made)
     db.session.flush()
-    journal.write(by, "funds.propose_strike", cycle.ref, now, posting=number, fen=typed.amount.fen)
+    journal.write_audit_entry(
+        by, "funds.propose_strike", cycle.ref, now, posting=number, fen=typed.amount.fen
+    )
     if asked := queries.to_ask(made, typed.first.subject, now):
         _tell(asked, TO_CONFIRM, cycle, typed, now)
     else:
@@ -81,7 +83,7 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     """Each posting of the entry is posted the other way; an advance that was said to be back is owed again."""
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
-    made = found(typed.open, rules.NOT_OPEN)
+    made = require_found(typed.open, rules.NOT_OPEN)
     require(not queries.stands_aside(by.id, typed, now), HAS_INTEREST)
     require(queries.may_confirm(by, cycle, typed, now), rules.OTHER_PERSON)
     accounts.require_own_hand(by, now)
@@ -104,12 +106,12 @@ def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
         moves = [Move(part.receives, part.gives, part.posting.amount, part.posting.id) for part in parts]
         amount = Money.sum(move.amount for move in moves)
         facts = {
-            "confirmed_by": person(names.get(by.id, "")),
-            "proposed_by": person(names.get(made.proposed_by, "")),
-            "reason": said(made.reason),
+            "confirmed_by": mark_person_name(names.get(by.id, "")),
+            "proposed_by": mark_person_name(names.get(made.proposed_by, "")),
+            "reason": mark_user_text(made.reason),
             "struck": numbers,
         }
-        words = say(STRUCK[act], code=subject.code, amount=amount, number=numbers[0])
+        words = build_message(STRUCK[act], code=subject.code, amount=amount, number=numbers[0])
         post(by, "strike", subject, moves, words, now, facts=facts)
 
 
@@ -117,16 +119,16 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     """The entry stands; whoever proposed to strike it may say so too."""
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
-    made = found(typed.open, rules.NOT_OPEN)
+    made = require_found(typed.open, rules.NOT_OPEN)
     require(queries.may_decline(by, cycle, typed, now), HAS_INTEREST)
     require(reason.strip(), REASON_NEEDED)
     made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason.strip()
     db.session.flush()
-    journal.write(by, "funds.decline_strike", cycle.ref, now, posting=number)
+    journal.write_audit_entry(by, "funds.decline_strike", cycle.ref, now, posting=number)
     _tell({made.proposed_by} - {by.id}, DECLINED, cycle, typed, now)
 
 
 def _tell(whom: set[int], text: str, cycle: Cycle, typed: Typed, now: datetime) -> None:
     page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.year}/money/strikes/{typed.first.posting.number}"
-    words = say(text, code=typed.first.subject.code, amount=typed.amount)
-    inbox.send(whom, words, page, now, at_once=text in (TO_CONFIRM, NOBODY))
+    words = build_message(text, code=typed.first.subject.code, amount=typed.amount)
+    inbox.send_notification(whom, words, page, now, at_once=text in (TO_CONFIRM, NOBODY))

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import guard, never_deleted
+from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
@@ -59,7 +59,7 @@ class Strike(Base):
     """Not confirmed, the entry stands."""
     decided_reason: Mapped[str | None]
     reason_told: Mapped[str] = column_property(
-        telling.told_among(reason, "money.strike", LogEntry.issued_at == decided_at)
+        telling.redact_column_among(reason, "money.strike", LogEntry.issued_at == decided_at)
     )
 
 
@@ -73,8 +73,8 @@ def unstruck(move: str) -> str:
 
 
 never_deleted("strike")
-guard("strike_starts", "strike", when="INSERT", sqlite_if="NEW.decided_at IS NOT NULL")
-guard(
+add_check_trigger("strike_starts", "strike", when="INSERT", sqlite_if="NEW.decided_at IS NOT NULL")
+add_check_trigger(
     "strike_fixed",
     "strike",
     when="UPDATE",
@@ -87,7 +87,7 @@ guard(
 )
 # A counter-entry is a posting of the entry it names the other way round, whole, carried by two people; never of what
 # the bank shows or is ordered to pay, nor of a contribution that a contract or a refund was worked out with.
-guard(
+add_check_trigger(
     "posting_struck",
     "posting",
     when="INSERT",
@@ -106,7 +106,7 @@ guard(
     ),
 )
 # Neither what was struck nor its counter-entry went through the bank: no line is explained by them.
-guard(
+add_check_trigger(
     "bank_match_standing",
     "bank_match",
     when="INSERT",

@@ -11,7 +11,7 @@ from sqlalchemy import Select, and_, exists, func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.contracts.models import Contract
@@ -20,7 +20,7 @@ from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.freezes.rules import FROZEN
 from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
 from micro_projects.execution.funds.strikes import rules
-from micro_projects.execution.funds.strikes.standing_queries import stands
+from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.procurement.tie_queries import is_tied
 from micro_projects.execution.project import asked_queries
 from micro_projects.execution.project.models import Project
@@ -28,7 +28,7 @@ from micro_projects.execution.project.waiting import administers
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
-from micro_projects.kernel.refusal import Refused, found
+from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE
 
@@ -103,7 +103,7 @@ def _follows(part: Part, typed: Typed) -> bool:
 
 
 def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
-    debit, credit = another(LedgerAccount, "debit"), another(LedgerAccount, "credit")
+    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
     paper = func.coalesce(TopUp.document, PledgeMove.reference)
     acts = [*(act for act, _ in rules.TYPED), "return"]
     return (
@@ -122,7 +122,7 @@ def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
 
 def one(cycle_id: int, number: int) -> Typed:
     """The entry that begins with that posting; refused (404) when there is none."""
-    return found(
+    return require_found(
         next((t for t in of_cycle(cycle_id) if t.first.posting.number == number), None), rules.NO_ENTRY
     )
 
@@ -143,7 +143,7 @@ def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
 
 
 def _stands_aside(person_id: int, made: Strike, project: SubjectRow, now: datetime) -> bool:
-    if person_id in asked_queries.standing_aside(project.id):
+    if person_id in asked_queries.list_recused_people(project.id):
         return True
     owing = db.session.get(Contract, made.contract_id) if made.contract_id else None
     return owing is not None and is_tied(person_id, owing.contractor_id, now)
@@ -197,7 +197,7 @@ def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
     if not those:
         return set()
     days = [typed.first.posting.at.astimezone(ZONE).date() for typed in those]
-    accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.above(cycle.path)))
+    accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.list_ancestor_paths(cycle.path)))
     posted = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.posting_id.is_not(None)
     )
@@ -236,7 +236,9 @@ def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
 
 def _is_shared(posting: Posting) -> bool:
     later = select(Posting.id).where(Posting.subject_id == posting.subject_id, Posting.id > posting.id)
-    return db.session.scalar(later.where(Posting.act.in_(rules.SHARING), stands()).limit(1)) is not None
+    return (
+        db.session.scalar(later.where(Posting.act.in_(rules.SHARING), is_not_reversed()).limit(1)) is not None
+    )
 
 
 def _is_ordered(refund_ids: Sequence[int | None]) -> bool:

@@ -8,22 +8,22 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
 
-def stands() -> ColumnElement[bool]:
+def is_not_reversed() -> ColumnElement[bool]:
     """Of a `Posting` in a query: it is neither struck nor a counter-entry."""
-    counter = another(Posting, "counter")
+    counter = get_alias(Posting, "counter")
     struck = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
     return (Posting.act != "strike") & ~struck.correlate_except(counter)
 
 
 def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
     """Of a voucher in a query, a pledge's movement or a further grant: its posting is not struck."""
-    posted, counter = another(Posting, "posted"), another(Posting, "counter")
+    posted, counter = get_alias(Posting, "posted"), get_alias(Posting, "counter")
     struck = exists().where(
         posted.act == act,
         posted.voucher_id == voucher_id,

@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.funds.answering import answer, trail
+from micro_projects.execution.funds.answering import answer, build_breadcrumbs
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import WhyStrike
 from micro_projects.execution.funds.rules import ACT_WORDS
@@ -20,10 +20,10 @@ from micro_projects.execution.funds.strikes import actions, queries, rules
 from micro_projects.kernel.refusal import require
 from micro_projects.web import context
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.forms import Form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
 @bp.get("/c/<place>/<int:year>/money/strikes")
@@ -35,7 +35,7 @@ def strikes(place: str, year: int) -> Any:
     entries = [one for one in queries.of_cycle(cycle.id) if about in ("", one.first.subject.code)][::-1]
     return render_template(
         "execution/funds/strikes.html",
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
         of={"place": place, "year": year},
         entries=entries,
         gainsaid=queries.gainsaid(cycle, entries),
@@ -47,7 +47,7 @@ def strikes(place: str, year: int) -> Any:
 @allow("funds.read")
 def strike(place: str, year: int, number: int) -> Any:
     """One entry: whether it stands, and who can do what about it."""
-    cycle, who = cycles.cycle(place, year), me_or_none()
+    cycle, who = cycles.cycle(place, year), get_actor_or_none()
     typed = queries.one(cycle.id, number)
     decides = may(who, "funds.confirm_strike", cycle.place_id, cycle.path)
     return render_template(
@@ -56,9 +56,11 @@ def strike(place: str, year: int, number: int) -> Any:
         of={"place": place, "year": year, "number": number},
         typed=typed,
         gainsaid=queries.gainsaid(cycle, [typed]),
-        obstacle=lines(queries.obstacle(cycle, typed)) if decides and not typed.is_struck else (),
+        obstacle=format_refusal_lines(queries.obstacle(cycle, typed))
+        if decides and not typed.is_struck
+        else (),
         proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
-        confirms=queries.may_confirm(who, cycle, typed, context.now()) and "admin" not in me().roles,
+        confirms=queries.may_confirm(who, cycle, typed, context.now()) and "admin" not in get_actor().roles,
         declines=queries.may_decline(who, cycle, typed, context.now()),
         acts=ACT_WORDS,
     )
@@ -66,7 +68,7 @@ def strike(place: str, year: int, number: int) -> Any:
 
 def _trail(place: str, year: int) -> list[tuple[str, str]]:
     here = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
-    return [*trail(places.place(place), year), here]
+    return [*build_breadcrumbs(places.place(place), year), here]
 
 
 def _answer(
@@ -80,10 +82,10 @@ def _answer(
 ) -> Any:
     """The act is about the counter-entry that the page showed, and no later one."""
     cycle = cycles.cycle(place, year)
-    require(may(me(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
     typed = queries.one(cycle.id, number)
     require(typed.open or act == "funds.propose_strike", rules.NOT_OPEN)
-    shows(len(typed.strikes))
+    record_version(len(typed.strikes))
 
     def as_shown(now: datetime) -> None:
         require_unchanged(len(queries.one(cycle.id, number).strikes))
@@ -108,7 +110,7 @@ def propose_strike(place: str, year: int, number: int) -> Any:
     form = WhyStrike()
     return _answer(
         *(place, year, number, "funds.propose_strike", form),
-        lambda cycle, now: actions.propose(me(), cycle, number, form.reason.data or "", now),
+        lambda cycle, now: actions.propose(get_actor(), cycle, number, form.reason.data or "", now),
         title=_("冲销第%(n)d号分录", n=number),
         lede=_("另一个人确认以后，整笔反向记账，并且公开；原来的分录留着。确实到账的钱再重新登记。"),
         label=_("提出冲销"),
@@ -121,7 +123,7 @@ def confirm_strike(place: str, year: int, number: int) -> Any:
     """A second person found it wrong too."""
     return _answer(
         *(place, year, number, "funds.confirm_strike", Form()),
-        lambda cycle, now: actions.confirm(me(), cycle, number, now),
+        lambda cycle, now: actions.confirm(get_actor(), cycle, number, now),
         title=_("确认冲销第%(n)d号分录", n=number),
         lede=_("请对照银行流水和凭据。确认以后，整笔反向记账，连同理由公开。"),
         label=_("确实记错了，确认冲销"),
@@ -135,7 +137,7 @@ def decline_strike(place: str, year: int, number: int) -> Any:
     form = WhyStrike()
     return _answer(
         *(place, year, number, "funds.confirm_strike", form),
-        lambda cycle, now: actions.decline(me(), cycle, number, form.reason.data or "", now),
+        lambda cycle, now: actions.decline(get_actor(), cycle, number, form.reason.data or "", now),
         title=_("不冲销第%(n)d号分录", n=number),
         lede=_("这笔登记照旧有效，账目不变。"),
         label=_("退回，不冲销"),

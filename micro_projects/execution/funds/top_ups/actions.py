@@ -16,7 +16,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 POSTED = N_("区财政为%(year)d年度资金追加拨款%(amount)s，依据%(document)s。理由：%(reason)s")
 
@@ -44,7 +44,7 @@ def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, n
     )
     db.session.add(row)
     db.session.flush()
-    journal.write(by, "funds.record_top_up", cycle.ref, now, number=row.number, fen=amount.fen)
+    journal.write_audit_entry(by, "funds.record_top_up", cycle.ref, now, number=row.number, fen=amount.fen)
     return row
 
 
@@ -55,14 +55,16 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     top_up_rules.MACHINE.target(row.state, "confirm")
     row.decided_office = offices.second(by, cycle.path, row.office, row.recorded_by)
     row.decided_by = by.id
-    journal.move(row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen)
+    journal.apply_transition(
+        row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen
+    )
     known = {"amount": row.amount, "document": row.document, "reason": row.reason}
     facts = {
         "offices": [row.office, row.decided_office],
         "reason": row.reason,
         "reference": row.document,
     }
-    words = say(POSTED, year=cycle.year, **known)
+    words = build_message(POSTED, year=cycle.year, **known)
     post(
         by,
         "top_up",
@@ -80,6 +82,6 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     top_up_rules.MACHINE.target(row.state, "decline")
     row.decided_by = by.id
-    journal.move(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
-    words = say(notifications.TOP_UP_DECLINED, document=row.document)
+    journal.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
+    words = build_message(notifications.TOP_UP_DECLINED, document=row.document)
     notifications.sent_back(by, row.recorded_by, words, cycle, f"top-ups/{row.number}", now, row.office)

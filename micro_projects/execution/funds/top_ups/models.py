@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.triggers import guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.execution.funds.top_ups.rules import MACHINE
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -51,9 +51,9 @@ class TopUp(HasState, Base):
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
 
 
-only_steps("top_up", MACHINE)
+enforce_transitions("top_up", MACHINE)
 never_deleted("top_up")
-guard(
+add_check_trigger(
     "top_up_fixed",
     "top_up",
     when="UPDATE",
@@ -64,7 +64,7 @@ guard(
     ),
 )
 # No money comes in beside the cycle's own but what two people of two offices carried, for exactly that amount.
-guard(
+add_check_trigger(
     "posting_top_up",
     "posting",
     when="INSERT",

@@ -9,7 +9,7 @@ from sqlalchemy import Executable, Select, func, null, select, union_all
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.db.expressions import fixed
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.funds.models import Posting, Strike
 from micro_projects.execution.funds.rules import paper_number
@@ -17,7 +17,7 @@ from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.execution.funds.top_ups.rules import NO_TOP_UP
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 
 STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
 """Of a `TopUp` in a query: it came in, and no counter-entry took it back."""
@@ -26,7 +26,7 @@ STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
 def one(cycle_id: int, number: int) -> TopUp:
     """One further grant of a cycle; refused (404) when there is none."""
     query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.number == number)
-    return found(db.session.scalar(query), NO_TOP_UP)
+    return require_found(db.session.scalar(query), NO_TOP_UP)
 
 
 def posted(cycle_id: int) -> Sequence[TopUp]:
@@ -41,7 +41,9 @@ def _posted(cycle_id: int) -> Select[TopUp]:
 
 def is_known(cycle_id: int, document: str) -> bool:
     """Whether a cycle's grant by that document is recorded or posted."""
-    query = select(TopUp.document).where(TopUp.cycle_id == cycle_id, TopUp.state != fixed("declined"))
+    query = select(TopUp.document).where(
+        TopUp.cycle_id == cycle_id, TopUp.state != inline_literal("declined")
+    )
     return paper_number(document) in map(paper_number, db.session.scalars(query).all())
 
 

@@ -11,7 +11,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import offices
-from micro_projects.execution.funds.answering import answer, trail
+from micro_projects.execution.funds.answering import answer, build_breadcrumbs
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import RecordTopUp
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
@@ -19,7 +19,7 @@ from micro_projects.execution.funds.top_ups import queries, rules
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
-from micro_projects.web.context import me, me_or_none
+from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.preview import publish
 
 
@@ -28,11 +28,11 @@ from micro_projects.web.preview import publish
 def new_top_up(place: str, year: int) -> Any:
     """Record a further grant, as its paper says."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), RecordTopUp()
-    require(may(me(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
+    require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
     def do(now: Any) -> int:
         amount, document = form.amount.data or ZERO, form.document.data or ""
-        return top_up_actions.record(me(), cycle, amount, document, form.reason.data or "", now).number
+        return top_up_actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
 
     return answer(
         form,
@@ -42,7 +42,7 @@ def new_top_up(place: str, year: int) -> Any:
         title=_("登记%(year)d年的追加拨款", year=year),
         lede=_("照区里的拨款文件登记；另一个部门的同事确认以后，钱才进入年度资金，并且公开。"),
         label=_("登记，交另一个部门确认"),
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
     )
 
 
@@ -55,21 +55,21 @@ def top_up(place: str, year: int, number: int) -> Any:
     require(works or row.state == "posted", rules.NO_TOP_UP)
     return render_template(
         "execution/funds/top_up.html",
-        trail=trail(community, year),
+        trail=build_breadcrumbs(community, year),
         place=community,
         cycle=cycle,
         row=row,
         struck=row.state == "posted" and row not in queries.posted(cycle.id),
         works=works,
-        own=works and me().id == row.recorded_by,
-        confirms=works and offices.may_confirm(me(), cycle.path, row.office, row.recorded_by),
+        own=works and get_actor().id == row.recorded_by,
+        confirms=works and offices.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
         states=rules.STATES,
         offices=offices.OFFICES,
     )
 
 
 def _works(cycle: Cycle) -> bool:
-    return may(me_or_none(), "funds.confirm_top_up", cycle.place_id, cycle.path)
+    return may(get_actor_or_none(), "funds.confirm_top_up", cycle.place_id, cycle.path)
 
 
 @bp.post("/c/<place>/<int:year>/money/top-ups/<int:number>/confirm")
@@ -78,7 +78,7 @@ def confirm_top_up(place: str, year: int, number: int) -> Any:
     """The other office confirms: it is in the pool."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
-        top_up_actions.confirm(me(), cycle, queries.one(cycle.id, number), at)
+        top_up_actions.confirm(get_actor(), cycle, queries.one(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)
 
 
@@ -88,5 +88,5 @@ def decline_top_up(place: str, year: int, number: int) -> Any:
     """It does not come in."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
-        top_up_actions.decline(me(), cycle, queries.one(cycle.id, number), at)
+        top_up_actions.decline(get_actor(), cycle, queries.one(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)

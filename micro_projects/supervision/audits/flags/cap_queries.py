@@ -10,7 +10,7 @@ from sqlalchemy import Executable, and_, false, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.pack import Pack
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal.models import Proposal
@@ -67,7 +67,7 @@ def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bo
     dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
     if not whole:
         dear = dear.join(SubjectRow, SubjectRow.id == Proposal.id).where(subjects("proposal", below, whole))
-    other, its = another(Proposal, "other"), another(SubjectRow, "its")
+    other, its = get_alias(Proposal, "other"), get_alias(SubjectRow, "its")
     same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
     return (
         select(Proposal, its.code, other.title)

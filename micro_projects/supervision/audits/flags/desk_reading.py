@@ -17,7 +17,7 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, found
+from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags.scope import is_district, overlapping, within
 from micro_projects.supervision.audits.models import Audit, Unmasking
@@ -124,7 +124,7 @@ def _about(code: str) -> ColumnElement[bool]:
 def line(paths: Sequence[str], number: int) -> Line:
     """One act; refused (404) when it lies outside the places audited."""
     row = db.session.execute(_lines(paths).where(JournalEntry.id == number)).first()
-    return _line(found(row, rules.NO_PERSON))
+    return _line(require_found(row, rules.NO_PERSON))
 
 
 def _lines(paths: Sequence[str]) -> Any:

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files.views import sent
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.refusal import Refused, found, require
+from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.supervision.audits import forms, queries, rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.blueprint import bp
@@ -23,11 +23,11 @@ from micro_projects.supervision.oversight.findings import queries as finding_que
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
-from micro_projects.web.context import me, now
-from micro_projects.web.errors import line, lines
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal, format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 MOST_OPEN = 20
 """Running audits, and open findings, that the desk lists of a place."""
@@ -37,10 +37,10 @@ MOST_OPEN = 20
 @allow("audit.read")
 def desk() -> Any:
     """Where to look first, with the figures behind it; with ``place``, in that part of what one audits."""
-    paths, chosen = desk_reading.outermost(desk_reading.audited(me())), None
+    paths, chosen = desk_reading.outermost(desk_reading.audited(get_actor())), None
     if code := request.args.get("place"):
         chosen = places.place(code)
-        permit(me(), "audit.read", chosen.id, chosen.path)
+        permit(get_actor(), "audit.read", chosen.id, chosen.path)
         paths = [chosen.path]
     looked = flags.looked(paths, now())
     findings = [one for path in paths for one in finding_queries.below(path, MOST_OPEN, open_only=True)]
@@ -74,7 +74,7 @@ def journal() -> Any:
     form.validate()
     asked = {name: form[name].data for name in ("act", "code") if form[name].data and not form[name].errors}
     rows = desk_reading.journal(
-        desk_reading.audited(me()),
+        desk_reading.audited(get_actor()),
         paging.after_id(),
         paging.SIZE + 1,
         **asked,
@@ -107,7 +107,7 @@ def entry(number: int) -> Any:
 
 
 def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) -> str:
-    line = desk_reading.line(desk_reading.audited(me()), number)
+    line = desk_reading.line(desk_reading.audited(get_actor()), number)
     return render_template(
         "supervision/audits/flags/entry.html",
         line=line,
@@ -125,16 +125,19 @@ def unmask(number: int) -> Any:
     form = forms.Unmask()
 
     def look(at: datetime) -> str:
-        line = desk_reading.line(desk_reading.audited(me()), number)
-        person, where = found(line.person_id, rules.NO_PERSON), desk_reading.place_of(line, me())
-        return unmask_actions.unmask_person(me(), where, person, form.reason.data, at)
+        line = desk_reading.line(desk_reading.audited(get_actor()), number)
+        person, where = (
+            require_found(line.person_id, rules.NO_PERSON),
+            desk_reading.place_of(line, get_actor()),
+        )
+        return unmask_actions.unmask_person(get_actor(), where, person, form.reason.data, at)
 
     return handle_form(
         form,
         look,
-        lambda refused: _entry(number, form, extra=lines(refused)),
+        lambda refused: _entry(number, form, extra=format_refusal_lines(refused)),
         lambda name: make_response(_entry(number, form, name=name)),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -146,8 +149,8 @@ def hidden_files() -> Any:
 
 
 def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
-    paths = desk_reading.audited(me())
-    handled = [h.path for h in me().bound_by if h.role in rules.HANDLES]
+    paths = desk_reading.audited(get_actor())
+    handled = [h.path for h in get_actor().bound_by if h.role in rules.HANDLES]
     rows = desk_reading.hidden_files(paths, paging.after_id(), paging.SIZE + 1, handled=handled)
     page = render_template(
         "supervision/audits/flags/hidden_files.html",
@@ -155,7 +158,7 @@ def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
         after=paging.after(),
         matters=desk_reading.of_matters(rows),
         withheld=desk_reading.of_withheld(rows),
-        why=(line(refused) if refused else ""),
+        why=(format_refusal(refused) if refused else ""),
     )
     return page, status
 
@@ -167,8 +170,8 @@ def open_file(token: str) -> Any:
     form = forms.Unmask()
     try:
         require(not form.reason.data or form.reason.validate(form), rules.REASON_TOO_LONG)
-        with act() as at:
-            row = unmask_actions.unmask_file(me(), token, form.reason.data or "", at)
+        with begin_write() as at:
+            row = unmask_actions.unmask_file(get_actor(), token, form.reason.data or "", at)
     except Refused as refused:
         if refused.refusal.status == 404:
             raise

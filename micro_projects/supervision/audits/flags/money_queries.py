@@ -29,7 +29,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import ids_within
 from micro_projects.db.expressions import starts_with
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -209,7 +209,7 @@ def _payments() -> Select[*tuple[Any, ...]]:
 
 def _newest_cycle() -> ColumnElement[str]:
     """Of a `Place`. A community's is found by index."""
-    cycle = another(SubjectRow, "newest cycle")
+    cycle = get_alias(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
     own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
     return func.coalesce(own.scalar_subquery(), below.scalar_subquery())

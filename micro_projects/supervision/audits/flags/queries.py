@@ -33,7 +33,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract, Variation
@@ -156,7 +156,7 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
 
 def _earned_before() -> ScalarSelect[int]:
     """In fen, the verified milestones of a project's ended contracts, with their share of the advance."""
-    ended = another(Contract, "ended")
+    ended = get_alias(Contract, "ended")
     fen = cast(Milestone.amount, BigInteger) + cast(ended.advance, BigInteger) * Milestone.weight // 100
     verified = func.sum(fen).filter(Milestone.state == "verified")  # here, so that they are found by contract
     query = select(verified).join_from(ended, Milestone, Milestone.contract_id == ended.id)
@@ -165,7 +165,7 @@ def _earned_before() -> ScalarSelect[int]:
 
 def _compared() -> Exists:
     """Whether the firm of a contract was compared with somebody; before there is one, the project's winner."""
-    loser = another(Quotation, "loser")
+    loser = get_alias(Quotation, "loser")
     its = (Award.id == Contract.award_id) | (Contract.id.is_(None) & Award.cancelled_at.is_(None))
     return (
         select(Procurement.id)

@@ -10,7 +10,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
 from micro_projects.db.expressions import in_or_below, starts_with
-from micro_projects.db.query_cache import another
+from micro_projects.db.query_cache import get_alias
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
@@ -38,7 +38,7 @@ def overlapping(column: ColumnElement[str] | object, paths: Sequence[str]) -> Co
 
 def place_name() -> ColumnElement[str]:
     """A community's name, with its code where another has the same: the flags tell places apart by it."""
-    other = another(Place, "namesake")
+    other = get_alias(Place, "namesake")
     shared = (
         select(other.name).where(other.level == "community").group_by(other.name).having(func.count() > 1)
     )

@@ -12,7 +12,7 @@ from micro_projects.community.people.queries import secret
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import found, require
+from micro_projects.kernel.refusal import require, require_found
 from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.actions import require_independent
 from micro_projects.supervision.audits.models import Unmasking
@@ -23,7 +23,7 @@ def unmask_person(by: Actor, place: Place, person_id: int, reason: str, now: dat
     """The real name of somebody shown masked in `place`. The caller found them there."""
     permit(by, "audit.unmask", place.id, place.path)
     require(reason.strip(), rules.NO_REASON)
-    name = found(secret(person_id, "name"), rules.NO_PERSON)
+    name = require_found(secret(person_id, "name"), rules.NO_PERSON)
     _note(by, place, reason, now, person_id=person_id)
     return name
 
@@ -47,7 +47,7 @@ def _note(
     person_id: int | None = None,
     file_id: int | None = None,
 ) -> None:
-    audit = found(queries.covering(by, place.path, now), rules.OUT_OF_TERM)
+    audit = require_found(queries.covering(by, place.path, now), rules.OUT_OF_TERM)
     require_independent(by, place.path)
     db.session.add(
         Unmasking(
@@ -62,4 +62,6 @@ def _note(
         )
     )
     db.session.flush()
-    journal.write(by, "audit.unmask", audit.ref, now, place=place.id, person=person_id, file=file_id)
+    journal.write_audit_entry(
+        by, "audit.unmask", audit.ref, now, place=place.id, person=person_id, file=file_id
+    )

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.project import page_queries
-from micro_projects.execution.project.asked_queries import standing_aside
+from micro_projects.execution.project.asked_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -35,7 +35,7 @@ from micro_projects.supervision.oversight.models import (
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits.actions import require_serving
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import Sentence, say
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 RAISED = {
     "supervisor": N_("居民监督员对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
@@ -80,7 +80,7 @@ def raise_finding(
     ref = Subject(about.kind, about.id)
     code = f"{about.code}-F{finding_queries.next_number(about.id)}"
     subject = journal.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
-    file = keep(by, photo, ref, about.place_id, about.path, alt, now) if photo else None
+    file = attach_file(by, photo, ref, about.place_id, about.path, alt, now) if photo else None
     due = places.due_after(now, rules.ANSWER_DAYS[severity])
     finding = Finding(
         id=subject.id,
@@ -104,13 +104,15 @@ def raise_finding(
     )
     db.session.add(finding)
     db.session.flush()
-    journal.write(by, "finding.raise", ref, now, finding=code, severity=severity, raised_as=raised_as)
-    words = say(RAISED[raised_as], about=about.code, finding=code, due=due)
+    journal.write_audit_entry(
+        by, "finding.raise", ref, now, finding=code, severity=severity, raised_as=raised_as
+    )
+    words = build_message(RAISED[raised_as], about=about.code, finding=code, due=due)
     _disclose(finding, "finding.raised", words, now, text, severity=severity)
     calls.emit("finding_raised", "finding", finding, by, now)
-    send(
+    send_notification(
         _answerers(finding, now),
-        say(notifications.RAISED, finding=code, due=due),
+        build_message(notifications.RAISED, finding=code, due=due),
         handing_over.url(finding),
         now,
     )
@@ -144,7 +146,7 @@ def answer(
     _give_way(finding, now)
     number, due = finding.answers + 1, places.due_after(now, rules.REVIEW_DAYS)
     about = Subject(finding.about_kind, finding.about_id)
-    file = keep(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
+    file = attach_file(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
     db.session.add(
         FindingAnswer(
             finding_id=finding.id,
@@ -155,13 +157,15 @@ def answer(
             file_id=file.id if file else None,
         )
     )
-    move(finding, FINDING, "answer", by=by, at=now, number=number)
+    apply_transition(finding, FINDING, "answer", by=by, at=now, number=number)
     finding.answers, finding.due_at, finding.overdue_at = number, due, None
     other = _taken_over(finding, now)
-    words = say(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
+    words = build_message(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
     _disclose(finding, "finding.answered", words, now, text)
-    told = say(notifications.TAKEN_OVER if other else notifications.ANSWERED, finding=finding.code, due=due)
-    send(review_queries.free(finding, now), told, handing_over.url(finding), now)
+    told = build_message(
+        notifications.TAKEN_OVER if other else notifications.ANSWERED, finding=finding.code, due=due
+    )
+    send_notification(review_queries.free(finding, now), told, handing_over.url(finding), now)
     handing_over.ask_for_another(finding, now)
     if rules.hold_ends(number):
         _lift(by, finding, now)
@@ -170,7 +174,7 @@ def answer(
 def _give_way(finding: Finding, now: datetime) -> None:
     """An answer is not left to supervisors who came to have an interest: the next in the lot take their seats."""
     serving = queries.serving(finding.about_id)
-    aside = sorted(serving and serving & standing_aside(finding.about_id))
+    aside = sorted(serving and serving & list_recused_people(finding.about_id))
     if aside and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
         seat_actions.replace(CLOCK_ACTOR, finding.about_id, aside, "conflict", now)
 
@@ -178,7 +182,7 @@ def _give_way(finding: Finding, now: datetime) -> None:
 def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
     """Who looks at its answer, for a sentence; nothing while that is who raised it."""
     whose = review_queries.turn(finding, now)
-    return {} if whose == "raiser" else {"holder": say(rules.REVIEWERS[whose])}
+    return {} if whose == "raiser" else {"holder": build_message(rules.REVIEWERS[whose])}
 
 
 def _handles(by: Actor, finding: Finding) -> bool:
@@ -191,7 +195,7 @@ def _handles(by: Actor, finding: Finding) -> bool:
 def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Whoever raised it, or took over, is content with the answer."""
     _review(by, finding, "close", text, now)
-    _disclose(finding, "finding.closed", say(CLOSED, finding=finding.code), now, text)
+    _disclose(finding, "finding.closed", build_message(CLOSED, finding=finding.code), now, text)
 
 
 def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
@@ -199,17 +203,17 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "send_back", text, now)
     due = finding.due_at = places.due_after(now, rules.ANSWER_DAYS[finding.severity])
-    words = say(SENT_BACK, finding=finding.code, due=due)
+    words = build_message(SENT_BACK, finding=finding.code, due=due)
     _disclose(finding, "finding.sent_back", words, now, text)
-    told = say(notifications.SENT_BACK, finding=finding.code, due=due)
-    send(_answerers(finding, now), told, handing_over.url(finding), now)
+    told = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
+    send_notification(_answerers(finding, now), told, handing_over.url(finding), now)
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Raised by mistake: taken back before any answer, with the reason."""
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "drop", text, now)
-    _disclose(finding, "finding.dropped", say(DROPPED, finding=finding.code), now, text)
+    _disclose(finding, "finding.dropped", build_message(DROPPED, finding=finding.code), now, text)
 
 
 def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
@@ -218,7 +222,7 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
     require(act != "drop" or not finding.answers, rules.ANSWERED_ALREADY)
     settled = act != "send_back"
-    move(finding, FINDING, act, by=by, at=now, number=finding.answers)
+    apply_transition(finding, FINDING, act, by=by, at=now, number=finding.answers)
     number = finding.answers if act != "drop" else 0
     db.session.add(
         FindingReview(finding_id=finding.id, number=number, by_id=by.id, at=now, settled=settled, text=text)
@@ -226,8 +230,8 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     finding.due_at = finding.overdue_at = None
     db.session.flush()
     if settled:
-        told = say(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
-        send(_answerers(finding, now), told, handing_over.url(finding), now)
+        told = build_message(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
+        send_notification(_answerers(finding, now), told, handing_over.url(finding), now)
         _lift(by, finding, now)
 
 
@@ -259,8 +263,8 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
         PaymentHold(finding_id=finding.id, project_id=finding.about_id, by_id=by.id, at=now, lifted_at=None)
     )
     db.session.flush()
-    journal.write(by, "finding.hold", finding.ref, now, project=finding.about_code)
-    words = say(HELD, finding=finding.code, about=finding.about_code)
+    journal.write_audit_entry(by, "finding.hold", finding.ref, now, project=finding.about_code)
+    words = build_message(HELD, finding=finding.code, about=finding.about_code)
     _disclose(finding, "finding.hold", words, now)
 
 
@@ -269,8 +273,8 @@ def _lift(by: Actor, finding: Finding, now: datetime) -> None:
     if hold is None or hold.lifted_at is not None:
         return
     hold.lifted_at = now
-    journal.write(by, "finding.lift_hold", finding.ref, now, project=finding.about_code)
-    words = say(LIFTED, finding=finding.code, about=finding.about_code)
+    journal.write_audit_entry(by, "finding.lift_hold", finding.ref, now, project=finding.about_code)
+    words = build_message(LIFTED, finding=finding.code, about=finding.about_code)
     _disclose(finding, "finding.hold_lifted", words, now)
 
 
@@ -283,9 +287,9 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
         if finding.due_at != due:  # it lay only with who may not look: nobody is late yet
             return
     finding.overdue_at = now
-    journal.write(by, "finding.overdue", finding.ref, now, state=finding.state)
+    journal.write_audit_entry(by, "finding.overdue", finding.ref, now, state=finding.state)
     other = _taken_over(finding, now) if finding.state == "answered" else {}
-    words = say(
+    words = build_message(
         LATE_TAKEN_OVER if other else LATE[finding.state], finding=finding.code, due=finding.due_at, **other
     )
     _disclose(finding, "finding.overdue", words, now)

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime
 
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
 from micro_projects.supervision.oversight import notifications, rules
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import Finding
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 
 @contextmanager
@@ -24,9 +24,9 @@ def of_answers(project_id: int, now: datetime) -> Iterator[None]:
         after = review_queries.free(finding, now)
         if after and not after & before:
             finding.due_at, finding.overdue_at = places.due_after(now, rules.REVIEW_DAYS), None
-        told = say(notifications.TAKEN_OVER, finding=finding.code, due=finding.due_at)
+        told = build_message(notifications.TAKEN_OVER, finding=finding.code, due=finding.due_at)
         if finding.due_at and finding.due_at > now:
-            send(after - before, told, url(finding), now)
+            send_notification(after - before, told, url(finding), now)
         if before and not after:
             ask_for_another(finding, now)
 
@@ -35,9 +35,11 @@ def ask_for_another(finding: Finding, now: datetime) -> None:
     """Where an office is to look and nobody in it may, it is on no desk: officers and the administrator hear it."""
     whose = review_queries.turn(finding, now)
     if whose in rules.TAKE_OVER and not review_queries.free(finding, now):
-        told = say(notifications.NOBODY_LOOKS, finding=finding.code, holder=say(rules.REVIEWERS[whose]))
+        told = build_message(
+            notifications.NOBODY_LOOKS, finding=finding.code, holder=build_message(rules.REVIEWERS[whose])
+        )
         people = {one.person_id for one in holders(finding.path, now, ("officer", "admin"))}
-        send(people, told, url(finding), now, at_once=True)
+        send_notification(people, told, url(finding), now, at_once=True)
 
 
 def url(finding: Finding) -> str:

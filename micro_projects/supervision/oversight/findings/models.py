@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
-from micro_projects.db.triggers import append_only, guard, never_deleted, only_steps
+from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 from micro_projects.supervision.oversight.machine import FINDING
@@ -35,7 +35,7 @@ class Finding(IsSubject, HasState, Base):
     severity: Mapped[str]
     text: Mapped[str] = mapped_column()
     told: Mapped[str] = column_property(
-        telling.told(text, about_kind, about_id, "finding.", "words"), deferred=True
+        telling.redact_column(text, about_kind, about_id, "finding.", "words"), deferred=True
     )
     """The text for a page: not once it is withheld from the log."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
@@ -98,12 +98,12 @@ class PaymentHold(Base):
     lifted_at: Mapped[datetime | None]
 
 
-only_steps("finding", FINDING)
+enforce_transitions("finding", FINDING)
 for table in ("finding", "payment_hold"):
     never_deleted(table)
 for table in ("finding_answer", "finding_review"):
     append_only(table)
-guard(
+add_check_trigger(
     "finding_fixed",
     "finding",
     when="UPDATE",
@@ -113,13 +113,13 @@ guard(
     ),
 )
 # A finding is answered by its answers, and never by who raised it.
-guard(
+add_check_trigger(
     "finding_answer_other",
     "finding_answer",
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM finding f WHERE f.id = NEW.finding_id AND f.raised_by = NEW.by_id)",
 )
-guard(
+add_check_trigger(
     "finding_answered",
     "finding",
     when="UPDATE",
@@ -130,7 +130,7 @@ guard(
     ),
 )
 # X7: a hold names an open finding about that very project, and is a serving supervisor's.
-guard(
+add_check_trigger(
     "payment_hold_finding",
     "payment_hold",
     when="INSERT",
@@ -142,13 +142,13 @@ guard(
 )
 # One person cannot stop payments for ever: so many holds each, on one project.
 _HELD_BY = "(SELECT COUNT(*) FROM payment_hold h WHERE h.project_id = NEW.project_id AND h.by_id = NEW.by_id)"
-guard(
+add_check_trigger(
     "payment_hold_enough",
     "payment_hold",
     when="INSERT",
     sqlite_if=f"{_HELD_BY} >= {HOLDS_EACH}",
 )
-guard(
+add_check_trigger(
     "payment_hold_once",
     "payment_hold",
     when="UPDATE",

@@ -17,7 +17,7 @@ from micro_projects.disclosure.redactions import telling
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, PaymentHold
@@ -28,13 +28,13 @@ Shown = tuple[Finding, str]
 def about(kind: str, code: str) -> SubjectRow:
     """The subject a finding is about; refused (404) when there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
-    return found(db.session.scalar(query), rules.NOTHING_THERE)
+    return require_found(db.session.scalar(query), rules.NOTHING_THERE)
 
 
 def finding(code: str) -> Finding:
     """The finding of that code; refused (404) when there is none."""
     there: Finding | None = db.session.scalar(*_finding(code))
-    return found(there, rules.NO_FINDING)
+    return require_found(there, rules.NO_FINDING)
 
 
 @built_once
@@ -148,7 +148,7 @@ def words(finding_id: int) -> list[Word]:
 
 @built_once
 def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
-    told = telling.told(model.text, Finding.about_kind, Finding.about_id, "finding.", "words")
+    told = telling.redact_column(model.text, Finding.about_kind, Finding.about_id, "finding.", "words")
     return (
         select(model, Person.public_name, told)
         .join(Finding, Finding.id == model.finding_id)

@@ -15,8 +15,8 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
-from micro_projects.db.query_cache import another, built_once
-from micro_projects.execution.project.asked_queries import has_interest, standing_aside
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.execution.project.asked_queries import has_interest, list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, Supervisor
@@ -46,7 +46,7 @@ def reviewers(finding: Finding, now: datetime) -> set[int]:
 
 def aside(finding: Finding) -> set[int]:
     """Who has an interest in its project, and so does not end it; what they raised in an office stays theirs."""
-    people = standing_aside(finding.about_id) if finding.about_kind == "project" else set()
+    people = list_recused_people(finding.about_id) if finding.about_kind == "project" else set()
     return people if finding.raised_as == "supervisor" else people - {finding.raised_by}
 
 
@@ -114,7 +114,7 @@ def _in(office: str, today: date) -> Select[int]:
 
 def _handles(today: date) -> ColumnElement[bool]:
     """That who has a `RoleHolding` also handles a finding's place: as `independence.independent`."""
-    also, where = another(RoleHolding, "also"), another(Place, "handled")
+    also, where = get_alias(RoleHolding, "also"), get_alias(Place, "handled")
     query = exists().where(
         also.person_id == RoleHolding.person_id,
         also.role.in_(sorted(HANDLES)),

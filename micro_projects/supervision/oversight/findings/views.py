@@ -23,11 +23,11 @@ from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web import paging
 from micro_projects.web.access import allow, permit
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.converters import whole
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
@@ -40,7 +40,7 @@ def raise_form(kind: str, code: str) -> Any:
 
 
 def _raise_form(about: SubjectRow) -> forms.Raise:
-    who = me()
+    who = get_actor()
     permit(who, "finding.raise", about.place_id, about.path)
     office = rules.raises_as(who, about.path)
     if office == "auditor":
@@ -53,7 +53,7 @@ def _raise_form(about: SubjectRow) -> forms.Raise:
 
 
 def _has_hold_left(project_id: int) -> bool:
-    return findings.holds_of(me().id, project_id) < rules.HOLDS_EACH
+    return findings.holds_of(get_actor().id, project_id) < rules.HOLDS_EACH
 
 
 def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
@@ -62,7 +62,7 @@ def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = 
         about=about,
         described=_described(about.kind, about.id, about.code),
         form=form,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -85,7 +85,7 @@ def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
     visit = request.args.get("visit", "")
     seen = queries.inspection(visit) if visit else None
     made = actions.raise_finding(
-        me(),
+        get_actor(),
         about,
         form.severity.data,
         form.text.data,
@@ -93,10 +93,10 @@ def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
         inspection=seen if seen and seen.project_id == about.id else None,
         photo=form.photo.prepared,
         alt=form.alt.data or "",
-        payment=whole(request.args.get("payment", "")),
+        payment=parse_integer(request.args.get("payment", "")),
     )
     if "hold" in form and form.hold.data:
-        actions.hold_payments(me(), made, at)
+        actions.hold_payments(get_actor(), made, at)
     return made
 
 
@@ -108,9 +108,9 @@ def finding(code: str) -> Any:
 
 
 def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
-    who = me_or_none()
+    who = get_actor_or_none()
     said = findings.words(one.id)
-    shows(one.answers)
+    record_version(one.answers)
     review = one.state != "closed" and actions.may_review(who, one, now())
     own = who is not None and who.id == one.raised_by
     serves = who is not None and one.about_kind == "project" and queries.may_supervise(one.about_id, who.id)
@@ -130,7 +130,7 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
         else None,
         may_hold=holds and _has_hold_left(one.about_id),
         reviewer=review_queries.turn(one, now()) if one.state == "answered" else "",
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         now=now(),
         rules=rules,
         states=FINDING_STATES,
@@ -150,7 +150,9 @@ def answer(code: str) -> Any:
 
     def write(one: Finding, at: datetime) -> None:
         require_unchanged(one.answers)
-        actions.answer(me(), one, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or "")
+        actions.answer(
+            get_actor(), one, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or ""
+        )
 
     return _written(code, form, write)
 
@@ -164,7 +166,7 @@ def review(code: str) -> Any:
     def write(one: Finding, at: datetime) -> None:
         require_unchanged(one.answers)
         done = actions.close if form.outcome.data == "close" else actions.send_back
-        done(me(), one, form.text.data or "", at)
+        done(get_actor(), one, form.text.data or "", at)
 
     return _written(code, form, write)
 
@@ -174,7 +176,7 @@ def review(code: str) -> Any:
 def drop(code: str) -> Any:
     """Take it back before any answer."""
     form = forms.Drop()
-    return _written(code, form, lambda one, at: actions.drop(me(), one, form.text.data, at))
+    return _written(code, form, lambda one, at: actions.drop(get_actor(), one, form.text.data, at))
 
 
 @bp.post("/findings/<code>/hold")
@@ -182,7 +184,7 @@ def drop(code: str) -> Any:
 def hold(code: str) -> Any:
     """Hold the project's next payment."""
     with publish() as at:
-        actions.hold_payments(me(), findings.finding(code), at)
+        actions.hold_payments(get_actor(), findings.finding(code), at)
     return redirect(url_for("oversight.finding", code=code), 303)
 
 

@@ -20,7 +20,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight.phone import actions as phone_actions
 from micro_projects.supervision.oversight.phone import queries as phone_queries
-from micro_projects.web.context import me
+from micro_projects.web.context import get_actor
 from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.preview import Unseen, publish
 from micro_projects.web.transactions import may_be_written
@@ -34,14 +34,14 @@ def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -
     sent = forms.Sent()
     require(sent.validate(), rules.NOT_FROM_PHONE)
     key: str = sent.key.data
-    if seen := phone_queries.address_of(key, me().id):
+    if seen := phone_queries.address_of(key, get_actor().id):
         return jsonify(url=seen)
     if not form.validate():
         drop(form, again=False)
         return jsonify(title=" ".join(said_wrong(form)), detail=""), 422
     try:
         with publish(read=request.form.getlist("read")) as now:
-            url = phone_actions.once(me(), project, key, sent.at, lambda: write(now), now)
+            url = phone_actions.once(get_actor(), project, key, sent.at, lambda: write(now), now)
     except Unseen as unseen:
         drop(form, again=False)
         return jsonify(read=[one.sentence.chinese() for one in unseen.would]), 409

@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.extensions import Base
 
 
@@ -38,7 +38,7 @@ class PhoneEntry(Base):
 
 append_only("phone_entry")
 # Nobody's phone speaks for somebody else.
-guard(
+add_check_trigger(
     "phone_entry_own",
     "phone_entry",
     when="INSERT",

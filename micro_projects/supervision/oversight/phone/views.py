@@ -12,7 +12,7 @@ from micro_projects.community.people.queries import vault
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.answering import keep
+from micro_projects.execution.project.answering import attach_project_file
 from micro_projects.execution.project.forms import Inspect
 from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
@@ -23,10 +23,10 @@ from micro_projects.supervision.oversight.phone import tasks
 from micro_projects.supervision.oversight.phone.answering import Ids, for_phone, received
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, now
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import NOT_FOUND
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.optimistic_lock import require_unchanged, shows
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 SCRIPTS = (
     "away",
@@ -48,9 +48,9 @@ SCRIPTS = (
 @allow("supervision.tasks")
 def tasks_page() -> Any:
     """What to do today, over all projects somebody supervises."""
-    own, at = phone_queries.own(me().id), now()
-    others = [one for told in calls.emit("phone_tasks", "person", me(), at) for one in told]
-    every = tasks.in_order([*tasks.today(me().id, own), *others])
+    own, at = phone_queries.own(get_actor().id), now()
+    others = [one for told in calls.emit("phone_tasks", "person", get_actor(), at) for one in told]
+    every = tasks.in_order([*tasks.today(get_actor().id, own), *others])
     return render_template(
         "supervision/oversight/tasks.html", own=own, tasks=every, round=bool(others), now=at, **phone()
     )
@@ -58,7 +58,7 @@ def tasks_page() -> Any:
 
 def phone() -> dict[str, Any]:
     """What the frame of these pages needs: whose phone it is, as a token that says nothing else."""
-    return {"owner": vault().index("phone", str(me().id)).hex()[:16], "scripts": SCRIPTS}
+    return {"owner": vault().index("phone", str(get_actor().id)).hex()[:16], "scripts": SCRIPTS}
 
 
 @bp.get("/supervise/session")
@@ -86,7 +86,7 @@ def script(name: str) -> Any:
 def phone_visit(code: str) -> Any:
     """The check-list of a visit."""
     about = projects.project(code)
-    inspection_actions.require_serving(me(), about)
+    inspection_actions.require_serving(get_actor(), about)
     form = forms.Visit(visited_on=now().astimezone(ZONE).date())
     sentence = for_phone(inspection_actions.VISITED, code=code, title=about.title)
     return render_template(
@@ -107,7 +107,7 @@ def send_visit(code: str) -> Any:
 
     def write(at: datetime) -> Ids:
         said = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
-        return inspection_actions.record(me(), about, *said, at).id, None
+        return inspection_actions.record(get_actor(), about, *said, at).id, None
 
     return received(about, form, write)
 
@@ -117,9 +117,9 @@ def send_visit(code: str) -> Any:
 def phone_check(code: str, number: int) -> Any:
     """The form of a milestone's inspection, with what was shown for it."""
     about = projects.project(code)
-    inspection_actions.require_serving(me(), about)
+    inspection_actions.require_serving(get_actor(), about)
     one = projects.milestone(about.id, number)
-    shows(evidence_queries.handed_in(one.id))
+    record_version(evidence_queries.handed_in(one.id))
     return render_template(
         "supervision/oversight/check_form.html",
         project=about,
@@ -140,9 +140,9 @@ def send_check(code: str, number: int) -> Any:
 
     def write(at: datetime) -> Ids:
         require_unchanged(evidence_queries.handed_in(one.id))
-        photo = keep(about, form.photo.prepared, form.alt.data or "", at)
+        photo = attach_project_file(about, form.photo.prepared, form.alt.data or "", at)
         said = (form.passed.data == "yes", form.text.data or "", at, photo)
-        milestone_actions.inspect(me(), about, one, *said, untrue=form.untrue.data)
-        return None, phone_queries.newest_check(one.id, me().id)
+        milestone_actions.inspect(get_actor(), about, one, *said, untrue=form.untrue.data)
+        return None, phone_queries.newest_check(one.id, get_actor().id)
 
     return received(about, form, write)

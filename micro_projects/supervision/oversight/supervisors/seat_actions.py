@@ -7,9 +7,9 @@ from contextlib import nullcontext
 from datetime import date, datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.actions import move
-from micro_projects.community.letters.actions import send, together
-from micro_projects.community.people.actions import hold
+from micro_projects.community.journal.actions import apply_transition
+from micro_projects.community.letters.actions import batch_notifications, send_notification
+from micro_projects.community.people.actions import add_role_holding
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.db import bulk
@@ -18,7 +18,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.execution.procurement.tie_queries import tied_to_winner
-from micro_projects.execution.project.asked_queries import standing_aside
+from micro_projects.execution.project.asked_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import NOT_RUNNING
@@ -34,7 +34,7 @@ from micro_projects.supervision.oversight.supervisors.seat_queries import Drawn
 from micro_projects.supervision.oversight.supervisors.supervision_actions import named, related, url
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 POPULATION = N_(
     "项目%(code)s“%(title)s”的监督员抽签名单已定：报名居民%(residents)d人，议事会成员%(council)d人，相邻社区%(neighbours)d人。"
@@ -93,7 +93,7 @@ def _disclose_population(
     project: Project, lot: Lot, candidates: Mapping[int, Candidate], grid: str, now: datetime
 ) -> None:
     tiers = [one.tier for one in candidates.values()]
-    sentence = say(
+    sentence = build_message(
         POPULATION,
         **named(project),
         residents=tiers.count("resident"),
@@ -112,9 +112,11 @@ def _disclose_population(
     }
     disclose_about(project, "supervision.population", sentence, at=now, facts=facts)
     which, where = named(project), url(project)
-    with together():
+    with batch_notifications():
         for code, one in by_code.items():
-            send([one.person_id], say(notifications.IN_LOT, **which, lot_code=code), where, now)
+            send_notification(
+                [one.person_id], build_message(notifications.IN_LOT, **which, lot_code=code), where, now
+            )
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
@@ -126,14 +128,14 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     kept_out = _kept_out(project, now)
     first = len(queries.seats(project.id)) + 1
     order = [person for person in seat_rules.ranked(members, tiers) if person not in kept_out]
-    since = SEAT.start, bulk.stored(now)
+    since = SEAT.start, bulk.encode_instant(now)
     rows = [(project.id, one, lot.id, tiers[one], rank, *since) for rank, one in enumerate(order, first)]
-    bulk.put(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
+    bulk.insert_rows(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
     with handing_over.of_answers(project.id, now):
         _fill(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
     others = set(members) - queries.serving(project.id)
-    send(others, say(notifications.NOT_SEATED, **named(project)), url(project), now)
+    send_notification(others, build_message(notifications.NOT_SEATED, **named(project)), url(project), now)
 
 
 def leave(by: Actor, project: Project, now: datetime) -> None:
@@ -151,7 +153,7 @@ def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, 
 
 def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
     """Who must stand aside gives way; then who was in office `since` the wait began, if somebody can take over."""
-    if aside := sorted(queries.serving(project.id) & standing_aside(project.id)):
+    if aside := sorted(queries.serving(project.id) & list_recused_people(project.id)):
         replace(by, project.id, aside, "conflict", now)
     seats = queries.seats(project.id)
     ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _kept_out(project, now)
@@ -222,22 +224,24 @@ def _waits(seat: Supervisor | None) -> bool:
 
 
 def _seat(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
-    holding = hold(by, project.place_id, seat.person_id, "supervisor", _today(now), None, now)
+    holding = add_role_holding(by, project.place_id, seat.person_id, "supervisor", _today(now), None, now)
     db.session.flush()
     seat.holding_id = holding.id
-    move(seat, SEAT, "take_seat", by=by, at=now, project=project.id)
+    apply_transition(seat, SEAT, "take_seat", by=by, at=now, project=project.id)
     guide = f"/projects/{project.code}/supervise/guide"
-    send([seat.person_id], say(notifications.SEATED, **named(project)), guide, now, at_once=True)
+    send_notification(
+        [seat.person_id], build_message(notifications.SEATED, **named(project)), guide, now, at_once=True
+    )
 
 
 def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
     seat.left_for = reason
     act = "excuse" if seat.state == "reserve" else "leave"
-    move(seat, SEAT, act, by=by, at=now, project=seat.project_id, reason=reason)
+    apply_transition(seat, SEAT, act, by=by, at=now, project=seat.project_id, reason=reason)
     if seat.holding_id is not None:
         holding = db.session.get_one(RoleHolding, seat.holding_id)
         holding.until_on = min(holding.until_on or date.max, max(_today(now), holding.from_on))
-        journal.write(
+        journal.write_audit_entry(
             by, "people.end_role", None, now, person=seat.person_id, role="supervisor", place=holding.place_id
         )
 
@@ -255,7 +259,7 @@ def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | i
         "left_office": _codes(known, {who for who, seat in seats.items() if _left(seat)}),
         "passed_over": _codes(known, {who for who in known if _cannot(seats.get(who), who in full)}),
     }
-    sentence = say(text, **named(project), **counted, **whole)
+    sentence = build_message(text, **named(project), **counted, **whole)
     disclose_about(project, "supervision.seats", sentence, at=now, facts={**counted, **facts, **told})
 
 

@@ -11,7 +11,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, vault
 from micro_projects.community.places.models import Place
-from micro_projects.db.query_cache import another, built_once
+from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
@@ -87,7 +87,7 @@ def _drawn(project_id: int) -> Select[str, Candidate]:
 
 def gone(project_id: int, now: datetime) -> set[int]:
     """Who stands by and has died or moved away since their lot was prepared, or left the council they were drawn of."""
-    again = another(RollEntry, "again")
+    again = get_alias(RollEntry, "again")
     is_back = select(again.id).where(
         again.person_id == RollEntry.person_id,
         again.place_id == RollEntry.place_id,

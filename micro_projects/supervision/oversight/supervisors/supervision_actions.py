@@ -20,7 +20,7 @@ from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.models import Consent, Supervision
 from micro_projects.supervision.oversight.supervisors import seat_queries
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 CALLED = N_(
     "项目%(code)s“%(title)s”公开征集居民监督员：与项目没有利害关系的本社区居民都可以报名，%(until)s截止，之后公开抽签。"
@@ -44,9 +44,9 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
         )
     )
     db.session.flush()
-    journal.write(by, "supervision.open", project.ref, now, until=until.isoformat())
+    journal.write_audit_entry(by, "supervision.open", project.ref, now, until=until.isoformat())
     let_follow(notifications.carried_by(project.proposal_id, project.author_id), project.ref, now)
-    disclose_about(project, "supervision.open", say(CALLED, **named(project), until=until), at=now)
+    disclose_about(project, "supervision.open", build_message(CALLED, **named(project), until=until), at=now)
 
 
 def consent(by: Actor, project: Project, now: datetime) -> None:
@@ -63,7 +63,7 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
         db.session.add(Consent(project_id=project.id, person_id=by.id, at=now, withdrawn_at=None))
     else:
         row.at, row.withdrawn_at = now, None
-    journal.write(by, "supervision.consent", project.ref, now)
+    journal.write_audit_entry(by, "supervision.consent", project.ref, now)
 
 
 def withdraw(by: Actor, project: Project, now: datetime) -> None:
@@ -74,7 +74,7 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
     require(row is not None, rules.NOT_IN)
     assert row is not None
     row.withdrawn_at = now
-    journal.write(by, "supervision.withdraw", project.ref, now)
+    journal.write_audit_entry(by, "supervision.withdraw", project.ref, now)
 
 
 def interested(project: Project) -> set[int]:
@@ -96,8 +96,8 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
     project = db.session.get_one(Project, call.project_id)
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
     due, call.overdue_at = call.lot_due_at, now
-    journal.write(by, "supervision.disclose_overdue", project.ref, now)
-    words = say(NOBODY if nobody else LATE, **named(project), due=due)
+    journal.write_audit_entry(by, "supervision.disclose_overdue", project.ref, now)
+    words = build_message(NOBODY if nobody else LATE, **named(project), due=due)
     disclose_about(project, "supervision.overdue", words, at=now)
 
 

@@ -24,12 +24,12 @@ from micro_projects.supervision.oversight.visits import actions as inspection_ac
 from micro_projects.supervision.oversight.visits import guide_words, report_queries
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may, permit
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 
 @bp.get("/projects/<code>/oversight")
@@ -61,7 +61,7 @@ def project(code: str) -> Any:
 
 def _mine(about: Project, seats: Any) -> dict[str, bool]:
     """What the reader may do here: for buttons only."""
-    who = me_or_none()
+    who = get_actor_or_none()
     serves = who is not None and any(s.person_id == who.person_id and s.state == "serving" for s in seats)
     return {
         "serves": serves,
@@ -82,7 +82,7 @@ def call(code: str) -> Any:
 
 
 def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -> str:
-    who, called = me_or_none(), queries.supervision(about.id)
+    who, called = get_actor_or_none(), queries.supervision(about.id)
     return render_template(
         "supervision/oversight/supervisors/call.html",
         project=about,
@@ -91,7 +91,7 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -
         count=queries.consents(about.id),
         mine=queries.consent(about.id, who.id) if who else None,
         why_not=_why_not(about, called.load),
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         now=now(),
         seats=rules.SEATS,
         hours=guide_words.HOURS,
@@ -100,7 +100,7 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -
 
 def _why_not(about: Project, load: int) -> str:
     """Why the reader cannot put themselves forward; empty when they can, or are not signed in."""
-    who = me_or_none()
+    who = get_actor_or_none()
     if who is None:
         return ""
     if not may(who, "supervision.consent", about.place_id, about.path):
@@ -119,10 +119,10 @@ def consent(code: str) -> Any:
     about, form = projects.project(code), forms.Consent()
     return handle_form(
         form,
-        lambda at: actions.consent(me(), about, at),
+        lambda at: actions.consent(get_actor(), about, at),
         lambda refused: _call(projects.project(code), form, refused),
         url_for("oversight.call", code=code),
-        within=act,
+        within=begin_write,
     )
 
 
@@ -130,8 +130,8 @@ def consent(code: str) -> Any:
 @allow("supervision.withdraw")
 def withdraw(code: str) -> Any:
     """Change one's mind."""
-    with act() as at:
-        actions.withdraw(me(), projects.project(code), at)
+    with begin_write() as at:
+        actions.withdraw(get_actor(), projects.project(code), at)
     return redirect(url_for("oversight.call", code=code), 303)
 
 
@@ -140,11 +140,11 @@ def withdraw(code: str) -> Any:
 def lot(code: str) -> Any:
     """Prepare the lot: name the public number."""
     about, form = projects.project(code), forms.PrepareLot()
-    permit(me(), "supervision.prepare_lot", about.place_id, about.path)
+    permit(get_actor(), "supervision.prepare_lot", about.place_id, about.path)
 
     def prepare(at: datetime) -> str:
         due = forms.local(form.number_due_at.data, ZONE)
-        return seat_actions.prepare_lot(me(), about, form.number_source.data, due, at).code
+        return seat_actions.prepare_lot(get_actor(), about, form.number_source.data, due, at).code
 
     def page(refused: Refused | None) -> str:
         return render_template(
@@ -153,7 +153,7 @@ def lot(code: str) -> Any:
             call=queries.supervision(about.id),
             form=form,
             count=queries.consents(about.id),
-            extra=lines(refused),
+            extra=format_refusal_lines(refused),
             now=now(),
             rules=rules,
         )
@@ -166,7 +166,7 @@ def lot(code: str) -> Any:
 def leave(code: str) -> Any:
     """Resign."""
     with publish() as at:
-        seat_actions.leave(me(), projects.project(code), at)
+        seat_actions.leave(get_actor(), projects.project(code), at)
     return redirect(url_for("oversight.project", code=code), 303)
 
 
@@ -183,7 +183,7 @@ def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = Non
         project=about,
         form=form,
         rules=rules,
-        extra=lines(refused),
+        extra=format_refusal_lines(refused),
         scripts=(),
     )
 
@@ -196,7 +196,7 @@ def record_visit(code: str) -> Any:
     return handle_form(
         form,
         lambda at: inspection_actions.record(
-            me(), about, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
+            get_actor(), about, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
         ),
         lambda refused: _visit_page(projects.project(code), form, refused),
         lambda made: url_for("oversight.visit", code=made.code),
@@ -209,7 +209,7 @@ def record_visit(code: str) -> Any:
 def visit(code: str) -> Any:
     """One visit."""
     made = queries.inspection(code)
-    who = me_or_none()
+    who = get_actor_or_none()
     return render_template(
         "supervision/oversight/supervisors/visit.html",
         visit=made,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
-from micro_projects.community.files.actions import Prepared, keep
+from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -18,7 +18,7 @@ from micro_projects.supervision.oversight.models import Inspection, InspectionIt
 from micro_projects.supervision.oversight.supervisors.supervision_actions import related
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 VISITED = N_(
     "居民监督员到项目%(code)s“%(title)s”现场查看：%(seen)d项看过，%(wrong)d项不符合，照片%(photos)d张。"
@@ -62,10 +62,12 @@ def record(
     db.session.add_all(
         InspectionItem(inspection_id=visit.id, item=item, found=word) for item, word in seen.items()
     )
-    kept = [keep(by, ready, project.ref, project.place_id, project.path, alt, now) for ready, alt in photos]
+    kept = [
+        attach_file(by, ready, project.ref, project.place_id, project.path, alt, now) for ready, alt in photos
+    ]
     db.session.add_all(InspectionPhoto(inspection_id=visit.id, file_id=file.id) for file in kept)
     db.session.flush()
-    journal.write(
+    journal.write_audit_entry(
         by, "inspection.record", project.ref, now, visit=visit.code, wrong=list(seen.values()).count("no")
     )
     _disclose(project, visit, seen, kept, now)
@@ -79,7 +81,7 @@ def _disclose(
     disclose_about(
         project,
         "inspection",
-        say(
+        build_message(
             VISITED,
             code=project.code,
             title=project.title,

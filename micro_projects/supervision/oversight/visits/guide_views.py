@@ -16,13 +16,13 @@ from micro_projects.supervision.oversight import forms, queries
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.visits import guide_words, report_actions, report_queries
 from micro_projects.web.access import allow
-from micro_projects.web.context import me, me_or_none, now
-from micro_projects.web.errors import lines
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 from micro_projects.web.preview import publish
-from micro_projects.web.transactions import act
+from micro_projects.web.transactions import begin_write
 
 ASKED = ("worker", "officer")
 """Whom a supervisor turns to: named in full, as officials are."""
@@ -32,7 +32,7 @@ ASKED = ("worker", "officer")
 @allow("oversight.read")
 def guide(code: str) -> Any:
     """The sheet, with the button of who was drawn."""
-    about, who = projects.project(code), me_or_none()
+    about, who = projects.project(code), get_actor_or_none()
     seats = queries.seats(about.id) if who else []
     mine = next((s for s in seats if who and s.person_id == who.id and s.state == "serving"), None)
     return render_template(
@@ -49,8 +49,8 @@ def _whom(about: Project) -> list[tuple[str, str]]:
 @allow("supervision.read_guide")
 def read_guide(code: str) -> Any:
     """Read it."""
-    with act() as at:
-        report_actions.confirm_read(me(), projects.project(code), at)
+    with begin_write() as at:
+        report_actions.confirm_read(get_actor(), projects.project(code), at)
     return redirect(url_for("oversight.tasks_page"), 303)
 
 
@@ -58,18 +58,18 @@ def read_guide(code: str) -> Any:
 @allow("oversight.read")
 def guide_sheet(code: str) -> Any:
     """The same on one sheet of paper."""
-    return documents.printed(lambda: _sheet(code, large=False), f"{code}-guide")
+    return documents.send_pdf(lambda: _sheet(code, large=False), f"{code}-guide")
 
 
 @bp.get("/projects/<code>/supervise/guide-large.pdf")
 @allow("oversight.read")
 def guide_large(code: str) -> Any:
     """And in large print."""
-    return documents.printed(lambda: _sheet(code, large=True), f"{code}-guide-large")
+    return documents.send_pdf(lambda: _sheet(code, large=True), f"{code}-guide-large")
 
 
 def _sheet(code: str, *, large: bool) -> Document:
-    whole = page_queries.whole(code)
+    whole = page_queries.load_project_page(code)
     about = whole.project
     parts = (
         (_("查看要点"), guide_words.LOOK_AT[about.kind]),
@@ -88,12 +88,14 @@ def _sheet(code: str, *, large: bool) -> Document:
 def report_form(code: str) -> Any:
     """Three sentences at the end."""
     about, form = projects.project(code), forms.Report()
-    report_queries.seat(about.id, me().id)
+    report_queries.seat(about.id, get_actor().id)
     return handle_form(
         form,
-        lambda at: report_actions.report(me(), about, form.looked.data, form.good.data, form.wrong.data, at),
+        lambda at: report_actions.report(
+            get_actor(), about, form.looked.data, form.good.data, form.wrong.data, at
+        ),
         lambda refused: render_template(
-            "supervision/oversight/report.html", project=about, form=form, extra=lines(refused)
+            "supervision/oversight/report.html", project=about, form=form, extra=format_refusal_lines(refused)
         ),
         url_for("oversight.project", code=code),
         within=publish,

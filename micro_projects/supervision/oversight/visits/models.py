@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 
@@ -26,7 +26,7 @@ class Inspection(Base):
     visited_on: Mapped[date]
     text: Mapped[str] = mapped_column()
     told: Mapped[str] = column_property(
-        telling.told(text, "project", project_id, "inspection", "visit"), deferred=True
+        telling.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
     )
     """The text for a page: not once it is withheld from the log."""
 
@@ -55,7 +55,7 @@ class InspectionPhoto(Base):
 for table in ("inspection", "inspection_item", "inspection_photo"):
     append_only(table)
 # Only who was drawn for this very project records a visit to it.
-guard(
+add_check_trigger(
     "inspection_by_supervisor",
     "inspection",
     when="INSERT",

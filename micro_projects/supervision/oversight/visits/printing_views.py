@@ -20,11 +20,11 @@ from micro_projects.web.pdf.documents import Document
 @allow("oversight.read")
 def visit_sheet(code: str) -> Any:
     """The visit's check-list on paper."""
-    return documents.printed(lambda: _visit(code), f"{code}-visit")
+    return documents.send_pdf(lambda: _visit(code), f"{code}-visit")
 
 
 def _visit(code: str) -> Document:
-    whole = page_queries.whole(code)
+    whole = page_queries.load_project_page(code)
     project, contract = whole.project, whole.contract
     columns = [
         (_("序号"), "text"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import send
+from micro_projects.community.letters.actions import send_notification
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -16,7 +16,7 @@ from micro_projects.supervision.oversight.models import Supervisor, SupervisorRe
 from micro_projects.supervision.oversight.supervisors.supervision_actions import named
 from micro_projects.supervision.oversight.visits import report_queries
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import say
+from micro_projects.web.i18n.messages import build_message
 
 REPORTED = N_("项目%(code)s“%(title)s”的一位居民监督员写了监督小结，任期内到现场查看%(visits)d次。")
 
@@ -27,7 +27,7 @@ def confirm_read(by: Actor, project: Project, now: datetime) -> None:
     seat = queries.seat_of(project.id, by.id)
     if seat.read_at is None:
         seat.read_at = now
-        journal.write(by, "supervision.read_guide", project.ref, now)
+        journal.write_audit_entry(by, "supervision.read_guide", project.ref, now)
 
 
 def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now: datetime) -> None:
@@ -40,12 +40,12 @@ def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now:
     require(all(words.values()), rules.SAYS_NOTHING)
     db.session.add(SupervisorReport(supervisor_id=seat.id, at=now, **words))
     db.session.flush()
-    journal.write(by, "supervision.report", project.ref, now)
+    journal.write_audit_entry(by, "supervision.report", project.ref, now)
     visits = report_queries.visits_by(project.id, by.id)
     disclose_about(
         project,
         "supervision.report",
-        say(REPORTED, **named(project), visits=visits),
+        build_message(REPORTED, **named(project), visits=visits),
         at=now,
         facts={"visits": visits},
         # each its own part, so that a name somebody wrote can be withheld without touching the rest
@@ -62,10 +62,10 @@ def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
         seat.asked_at = now
     else:
         seat.reminded_at = now
-    journal.write(by, "supervision.ask_report", project.ref, now, seat=seat.id)
-    send(
+    journal.write_audit_entry(by, "supervision.ask_report", project.ref, now, seat=seat.id)
+    send_notification(
         [seat.person_id],
-        say(text, **named(project)),
+        build_message(text, **named(project)),
         f"/projects/{project.code}/supervise/report",
         now,
         at_once=True,

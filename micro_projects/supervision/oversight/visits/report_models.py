@@ -6,7 +6,7 @@ from typing import Any
 from sqlalchemy import CheckConstraint, ColumnElement, ForeignKey, column, select, table
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from micro_projects.db.triggers import append_only, guard
+from micro_projects.db.triggers import add_check_trigger, append_only
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 
@@ -16,7 +16,7 @@ def _of_report(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnEleme
     project_id = (
         select(seat.c.project_id).where(seat.c.id == supervisor_id).correlate_except(seat).scalar_subquery()
     )
-    return telling.told(text, "project", project_id, "supervision.report", part, at=at)
+    return telling.redact_column(text, "project", project_id, "supervision.report", part, at=at)
 
 
 class SupervisorReport(Base):
@@ -39,7 +39,7 @@ class SupervisorReport(Base):
 
 append_only("supervisor_report")
 # Only who really held a seat reports on it.
-guard(
+add_check_trigger(
     "supervisor_report_served",
     "supervisor_report",
     when="INSERT",

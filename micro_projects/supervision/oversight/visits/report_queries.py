@@ -14,7 +14,7 @@ from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.refusal import found
+from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import Inspection, Supervisor, SupervisorReport
 
@@ -39,7 +39,7 @@ def seat(project_id: int, person_id: int) -> Supervisor:
     query = select(Supervisor).where(
         Supervisor.project_id == project_id, Supervisor.person_id == person_id, _served()
     )
-    return found(db.session.scalar(query), rules.NOT_SERVED)
+    return require_found(db.session.scalar(query), rules.NOT_SERVED)
 
 
 def to_ask() -> Sequence[tuple[Supervisor, datetime]]:

@@ -11,34 +11,44 @@ from hashlib import sha256
 
 from micro_projects.verification.verifying import shape, unsigned
 from micro_projects.verification.verifying.case import Case, Entry, Log
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.known import Known
-from micro_projects.verification.verifying.report import Broken, Cannot, Checked, Fault, Line, cannot, fault
+from micro_projects.verification.verifying.report import (
+    Broken,
+    Cannot,
+    Checked,
+    Fault,
+    ReportLine,
+    fault,
+    report_unchecked,
+)
 
 OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read", "no_handover")
 
 
-def consistency(case: Case) -> Iterator[Line]:
+def consistency(case: Case) -> Iterator[ReportLine]:
     """Hold every known checkpoint against the log it is of, and each log against the one it goes on from."""
     begun: list[tuple[str, str]] = []
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         begun.append((shape.text(entry.facts, "predecessor"), shape.text(entry.facts, "predecessor_origin")))
         return _goes_on(case, entry)
 
-    yield from each(case, look, "log.begun")
+    yield from check_each_entry(case, look, "log.begun")
     for name in () if case.record.files is None else case.record.unsigned:
         if not case.logs[name].size:  # a bundle has such a log only for the entries that the next one names
             yield fault(case.record.where(name, "checkpoint"), "missing")
     if not case.known:
-        yield cannot(case.record.name, "nothing_known")
+        yield report_unchecked(case.record.name, "nothing_known")
     proved: set[str] = {log.id for log in case.logs.values() if log.witnessed}
     for known in case.known:
         meant = _meant(case, known)
         if not meant:
             name = known.log or known.origin
             succeeded = {name} & {log for one in begun for log in one}
-            say = cannot if succeeded else fault  # a log that was succeeded need not be in the record
+            say = (
+                report_unchecked if succeeded else fault
+            )  # a log that was succeeded need not be in the record
             yield say(case.record.name, "known_log_missing", log=name)
             continue
         tried = [(log, list(_of(case, log, known))) for log in meant]
@@ -50,10 +60,10 @@ def consistency(case: Case) -> Iterator[Line]:
     for log in case.logs.values():
         if log.keys and log.id not in proved:
             digits = ", ".join(_fingerprint(key) for key in log.keys)
-            yield cannot(case.record.where(log.id, "key"), "key_unproved", fingerprint=digits)
+            yield report_unchecked(case.record.where(log.id, "key"), "key_unproved", fingerprint=digits)
 
 
-def _proves_key(known: Known, lines: Sequence[Line]) -> bool:
+def _proves_key(known: Known, lines: Sequence[ReportLine]) -> bool:
     """A sheet or a signed note names the key; a bare size and root says nothing of who signed what came later."""
     if not known.fingerprint and not known.note:
         return False
@@ -68,14 +78,14 @@ def _fingerprint(key: bytes) -> str:
     return " ".join(digits[n : n + 8] for n in range(0, 32, 8))
 
 
-def _goes_on(case: Case, entry: Entry) -> Iterator[Line]:
+def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
     """A log begun after a loss names the last signed root of the one before: if that one is here, it has it."""
     name, size = shape.text(entry.facts, "predecessor"), shape.number(entry.facts, "signed_size")
     before = case.logs.get(name)
     if entry.index or (before and case.place(entry)[0] != list(case.logs).index(name) + 1):
         yield fault(entry.where, "begun_elsewhere", log=name[:64])
     if before is None or before.head is None or before.tree is None:
-        yield cannot(entry.where, "predecessor_missing", log=name[:64])
+        yield report_unchecked(entry.where, "predecessor_missing", log=name[:64])
     elif size:
         here = size <= before.size
         if here and before.tree.root(size) == shape.digest(entry.facts, "signed_root"):
@@ -83,7 +93,9 @@ def _goes_on(case: Case, entry: Entry) -> Iterator[Line]:
         elif size <= before.head.size or (here and shape.text(entry.facts, "why") == "lost_key"):
             yield fault(entry.where, "predecessor_root", size=size)
         else:
-            yield cannot(entry.where, "signed_lost", log=name[:64], first=before.head.size, last=size - 1)
+            yield report_unchecked(
+                entry.where, "signed_lost", log=name[:64], first=before.head.size, last=size - 1
+            )
     yield from unsigned.told(case, entry)
 
 
@@ -96,16 +108,16 @@ def _meant(case: Case, known: Known) -> list[Log]:
     return list(logs)
 
 
-def _of(case: Case, log: Log, known: Known) -> Iterator[Line]:
+def _of(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
     where = case.record.where(log.id, "checkpoint")
     if known.note:
         yield from _signed(case, log, known)
     if log.head is None:
-        yield cannot(where, "no_leaves")
+        yield report_unchecked(where, "no_leaves")
     elif known.size > log.head.size:
         yield fault(where, "older", size=log.head.size, known=known.size)
     elif log.tree is None:
-        yield cannot(where, "no_leaves")
+        yield report_unchecked(where, "no_leaves")
     elif log.tree.root(known.size) != known.root:
         yield fault(where, "forked", known=known.size)
     else:
@@ -113,7 +125,7 @@ def _of(case: Case, log: Log, known: Known) -> Iterator[Line]:
     yield from _on_paper(case, log, known)
 
 
-def _signed(case: Case, log: Log, known: Known) -> Iterator[Line]:
+def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
     where = case.record.where(log.id, "key")
     try:
         from micro_projects.kernel.tlog import note
@@ -132,7 +144,7 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[Line]:
 
 def _by_key(
     case: Case, log: Log, size: int, is_known: Callable[[bytes], bool], other: Fault
-) -> Iterator[Line]:
+) -> Iterator[ReportLine]:
     """The key known to have signed at `size` signed the head, or handed over since to one that did; else `other`."""
     from micro_projects.verification.verifying import handovers  # needs cryptography
 
@@ -141,26 +153,26 @@ def _by_key(
     try:
         shown = handovers.listed(case.record.handovers(log.id))
     except Broken:  # earlier versions give none
-        yield cannot(other.where, "no_handover") if case.rotated(log) else other
+        yield report_unchecked(other.where, "no_handover") if case.rotated(log) else other
         return
     first = [key for key in handovers.named(shown) if is_known(key.public)]
     if not any(key.public in log.keys for key in handovers.follow(first, shown, size)):
         yield other
 
 
-def _on_paper(case: Case, log: Log, known: Known) -> Iterator[Line]:
+def _on_paper(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
     """What a sheet says besides: the entry's content and the log's key."""
     if known.index is not None:
         found = log.contents.get(known.index)
         where = case.record.where(log.id, f"disclosures/{known.index}.json")
         if found is None:
-            yield cannot(where, "sheet_entry_missing", index=known.index)
+            yield report_unchecked(where, "sheet_entry_missing", index=known.index)
         elif found != known.content:
             yield fault(where, "sheet_content", index=known.index)
     if known.fingerprint:
         where = case.record.where(log.id, "key")
         if not log.keys:
-            yield cannot(where, "no_keys_read")
+            yield report_unchecked(where, "no_keys_read")
         else:
             other = fault(where, "sheet_key", fingerprint=known.fingerprint)
             yield from _by_key(

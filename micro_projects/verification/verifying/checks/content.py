@@ -13,21 +13,23 @@ from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import KEPT, LEAVES, RECORDS, Case, Entry, Log
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.reading.record import PART_NAME, Record
-from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
 
 AS_TEXT = {"text/plain", "application/json"}
 
 
-def content(record: Record, log: Log, entry: Entry, told: dict[str, Any]) -> Generator[Line, None, None]:
+def content(
+    record: Record, log: Log, entry: Entry, told: dict[str, Any]
+) -> Generator[ReportLine, None, None]:
     """Check the manifest and every part; facts that are what was hashed go to `entry`."""
     raw = shape.text(told, "manifest").encode("utf-8")
     if sha256(raw).digest() != log.contents[entry.index]:
         yield fault(entry.where, "other_content")
         return
     try:
-        lines = shape.listed(canonical.load(raw), "parts")
+        lines = shape.get_list(canonical.load(raw), "parts")
     except canonical.NotCanonical:
         yield fault(entry.where, "manifest_not_canonical")
         return
@@ -55,7 +57,7 @@ def content(record: Record, log: Log, entry: Entry, told: dict[str, Any]) -> Gen
 
 def _part(
     record: Record, log: Log, entry: Entry, line: dict[str, Any], part: dict[str, Any]
-) -> Generator[Line, None, bytes | None]:
+) -> Generator[ReportLine, None, bytes | None]:
     """The part's bytes when they are what the manifest's line says."""
     name, media = shape.text(line, "name"), shape.text(line, "media")
     if shape.text(part, "media") != media:
@@ -93,27 +95,27 @@ def _keep(entry: Entry, name: str, body: bytes) -> None:
         entry.said[name] = body.decode("utf-8")
 
 
-def withheld(case: Case) -> Iterator[Line]:
+def withheld(case: Case) -> Iterator[ReportLine]:
     """Every part that is not shown has a redaction in force. Told under `content`, once all was read."""
     in_force: dict[str, set[tuple[str, int, str]]] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         if entry.kind == "redaction":
             yield from _redaction(entry, in_force)
         elif entry.kind == "redaction.appeal_decided" and shape.flag(entry.facts, "upheld"):
             in_force.pop(shape.text(entry.facts, "redaction"), None)  # public again
 
-    yield from each(case, look, "redaction", "redaction.")
+    yield from check_each_entry(case, look, "redaction", "redaction.")
     named = set().union(*in_force.values())
     for log in case.logs.values():
         for index, part, where in log.withheld:
             if (log.id, index, part) not in named:
                 yield fault(where, "part_gone", part=part)
             else:
-                yield cannot(where, "part_redacted", part=part)
+                yield report_unchecked(where, "part_redacted", part=part)
 
 
-def _redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[Line]:
+def _redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
     """Which parts it names, on what ground, by which two offices."""
     facts = entry.facts
     log, index = shape.text(facts, "log"), shape.number(facts, "index")

@@ -6,13 +6,13 @@ import re
 from collections.abc import Iterator
 
 from micro_projects.verification.verifying.case import Case
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 _AGAIN = re.compile(r"\.[2-9]$|\.[1-9][0-9]+$")
 """The number of a supplementary notice: ``FT-LH-2026-D2.2`` is about the same as ``FT-LH-2026-D2``."""
 
 
-def corrections(case: Case) -> Iterator[Line]:
+def corrections(case: Case) -> Iterator[ReportLine]:
     """Check every pointer back."""
     for log in case.logs.values():
         for index, entry in sorted(log.entries.items()):
@@ -22,7 +22,7 @@ def corrections(case: Case) -> Iterator[Line]:
             if back >= index:
                 yield fault(entry.where, "points_ahead", index=back)
             elif back not in log.subjects:
-                yield cannot(entry.where, "corrected_missing", index=back)
+                yield report_unchecked(entry.where, "corrected_missing", index=back)
             elif _same(log.subjects[back][1]) != _same(entry.subject):
                 yield fault(entry.where, "other_subject", index=back)
             else:

@@ -11,9 +11,9 @@ from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.kernel.lot import population_hash as hash_of
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.limits import MOST_CODES
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
 @dataclass(slots=True)
@@ -29,12 +29,12 @@ class Known:
     gone: set[str] = field(default_factory=set)
 
 
-def draw(case: Case) -> Iterator[Line]:
+def draw(case: Case) -> Iterator[ReportLine]:
     """Draw every forum again, and every replacement."""
     by_population: dict[str, Known] = {}
     by_forum: dict[str, Known] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         if entry.kind == "forum.population":
             known = _known(entry)
             by_population[shape.text(entry.facts, "population")] = known
@@ -52,7 +52,7 @@ def draw(case: Case) -> Iterator[Line]:
             by_forum.pop(entry.code, None)  # who is asked next follows from all who were
 
     kinds = ("forum.population", "forum.drawn", "forum.replaced", "lot.drawn")
-    yield from each(case, look, *kinds, untold=untold)
+    yield from check_each_entry(case, look, *kinds, untold=untold)
 
 
 def _known(entry: Entry) -> Known:
@@ -61,7 +61,7 @@ def _known(entry: Entry) -> Known:
     if any(d not in draw_rules.DIMENSIONS for d in dimensions):
         raise shape.Malformed("balanced_by")
     cells: dict[str, Cell] = {}
-    for cell in shape.listed(facts, "cells"):
+    for cell in shape.get_list(facts, "cells"):
         categories = tuple(shape.text(cell, d) for d in dimensions)
         cells |= dict.fromkeys(shape.texts(cell, "codes"), categories)
     if not cells or len(cells) > MOST_CODES:
@@ -74,12 +74,12 @@ def _known(entry: Entry) -> Known:
             shape.number(q, "at_least"),
             shape.number(q, "at_most"),
         )
-        for q in shape.listed(facts, "quotas")
+        for q in shape.get_list(facts, "quotas")
     )
     return Known(cells, dimensions, limits, seats)
 
 
-def _fair(entry: Entry, known: Known) -> Iterator[Line]:
+def _fair(entry: Entry, known: Known) -> Iterator[ReportLine]:
     """The cells are those of the lot, quotas its shares, and no cell is so small that it points at somebody."""
     if hash_of(known.cells).hex() != shape.text(entry.facts, "population"):
         yield fault(entry.where, "population")
@@ -90,9 +90,9 @@ def _fair(entry: Entry, known: Known) -> Iterator[Line]:
     yield Checked(1)
 
 
-def _drawn(entry: Entry, known: Known | None) -> Iterator[Line]:
+def _drawn(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
     if known is None or set(known.order) != set(known.cells):
-        yield cannot(entry.where, "not_prepared")
+        yield report_unchecked(entry.where, "not_prepared")
         return
     said = shape.texts(entry.facts, "drawn")
     picked = draw_rules.pick(known.order, known.cells, known.dimensions, known.limits, known.seats)
@@ -102,9 +102,9 @@ def _drawn(entry: Entry, known: Known | None) -> Iterator[Line]:
     yield Checked(1)
 
 
-def _replaced(entry: Entry, known: Known | None) -> Iterator[Line]:
+def _replaced(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
     if known is None or not known.asked:
-        yield cannot(entry.where, "not_prepared")
+        yield report_unchecked(entry.where, "not_prepared")
         return
     known.gone.add(shape.text(entry.facts, "gone"))
     kept = [code for code in known.asked if code not in known.gone and code in known.cells]

@@ -6,15 +6,15 @@ from collections.abc import Callable, Iterator
 
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.report import Line, cannot, fault
+from micro_projects.verification.verifying.report import ReportLine, fault, report_unchecked
 
 
-def each(
+def check_each_entry(
     case: Case,
-    look: Callable[[Entry], Iterator[Line]],
+    look: Callable[[Entry], Iterator[ReportLine]],
     *kinds: str,
     untold: Callable[[Entry], None] = lambda _: None,
-) -> Iterator[Line]:
+) -> Iterator[ReportLine]:
     """What `look` says of every disclosure of the kinds whose facts are there.
 
     `untold` hears of the others in their turn: kind and subject are public.
@@ -22,7 +22,7 @@ def each(
     for entry in case.of(*kinds):
         if entry.facts is None:
             untold(entry)
-            yield cannot(entry.where, "no_facts")
+            yield report_unchecked(entry.where, "no_facts")
             continue
         try:
             yield from look(entry)

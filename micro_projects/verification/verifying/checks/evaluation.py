@@ -9,20 +9,20 @@ from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 OF_PACK = {"least_answers": "evaluation_least", "solved_from": "solved"}
 """What a result says that it was judged by, and that rule's name in the pack."""
 
 
-def evaluation(case: Case) -> Iterator[Line]:
+def evaluation(case: Case) -> Iterator[ReportLine]:
     """Compare those asked with the lot's order, and judge each result again."""
     orders: dict[str, list[str]] = {}
     asked: dict[tuple[str, int], int] = {}
     packs: dict[str, dict[str, int]] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         facts = entry.facts
         if entry.kind == "notice.C1":
             pack = shape.mapping(facts, "pack")
@@ -34,7 +34,7 @@ def evaluation(case: Case) -> Iterator[Line]:
                 orders[shape.text(facts, "lot")] = shape.texts(facts, "order")
             return
         if entry.kind == "notice.E5" and "asked" not in shape.mapping(facts):
-            yield cannot(entry.where, "older_rules")
+            yield report_unchecked(entry.where, "older_rules")
             return
         number = shape.number(facts, "number", 1)
         if entry.kind == "evaluation.asked":
@@ -47,13 +47,13 @@ def evaluation(case: Case) -> Iterator[Line]:
             yield from _by_pack(entry, packs.get(project.rpartition("-")[0], {}))
         yield Checked(1)
 
-    yield from each(case, look, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
+    yield from check_each_entry(case, look, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
 
 
-def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[Line]:
+def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
     """The first of the order, but for those passed over."""
     if order is None:
-        yield cannot(entry.where, "not_prepared")
+        yield report_unchecked(entry.where, "not_prepared")
         return
     gone = set(shape.texts(entry.facts, "gone"))
     first = order[: len(drawn) + len(gone)]
@@ -61,11 +61,11 @@ def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[
         yield fault(entry.where, "not_the_first")
 
 
-def _result(entry: Entry, asked: int | None) -> Iterator[Line]:
+def _result(entry: Entry, asked: int | None) -> Iterator[ReportLine]:
     facts = entry.facts
     said = shape.number(facts, "asked")
     if asked is None:
-        yield cannot(entry.where, "not_prepared")
+        yield report_unchecked(entry.where, "not_prepared")
     elif asked != said:
         yield fault(entry.where, "asked_others", said=said, asked=asked)
     least, share = shape.number(facts, "least_answers"), shape.number(facts, "solved_from")
@@ -85,7 +85,7 @@ def _result(entry: Entry, asked: int | None) -> Iterator[Line]:
             yield fault(entry.where, "other_interval", low=low, high=high)
 
 
-def _by_pack(entry: Entry, pack: dict[str, int]) -> Iterator[Line]:
+def _by_pack(entry: Entry, pack: dict[str, int]) -> Iterator[ReportLine]:
     """The pack of the project's own cycle, which never changes once it is on notice."""
     for key, right in pack.items():
         if (said := shape.number(entry.facts, key)) != right:

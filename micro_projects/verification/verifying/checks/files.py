@@ -13,7 +13,14 @@ from micro_projects.verification.verifying.case import Case
 from micro_projects.verification.verifying.limits import MOST_MANIFEST
 from micro_projects.verification.verifying.progress import Progress
 from micro_projects.verification.verifying.reading.files import Files
-from micro_projects.verification.verifying.report import Broken, Checked, Line, Unreadable, cannot, fault
+from micro_projects.verification.verifying.report import (
+    Broken,
+    Checked,
+    ReportLine,
+    Unreadable,
+    fault,
+    report_unchecked,
+)
 
 MANIFEST = "manifest.json"
 _KEYS = {"files", "logs", "of", "v"}
@@ -21,11 +28,11 @@ _FOLLOWS_KEYS = "micro_projects/verification/verifying/handovers.py"
 """Every version that gives its verifier this module gives the handovers too."""
 
 
-def files(case: Case, progress: Progress) -> Iterator[Line]:
+def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
     """Hash every file; also keep the manifest for the checks after this one."""
     found = case.record.files
     if found is None:
-        yield cannot(case.record.name, "no_file_list")
+        yield report_unchecked(case.record.name, "no_file_list")
         return
     named = yield from _manifest(case, found)
     for path in progress.over("files", sorted(found.sizes)):
@@ -46,7 +53,7 @@ def files(case: Case, progress: Progress) -> Iterator[Line]:
         yield fault(path, "missing")
 
 
-def _manifest(case: Case, found: Files) -> Generator[Line, None, dict[str, Any]]:
+def _manifest(case: Case, found: Files) -> Generator[ReportLine, None, dict[str, Any]]:
     """Read the manifest; what it names, by path. Without one there is nothing to go by: Unreadable."""
     try:
         raw = found.read(MANIFEST, MOST_MANIFEST)
@@ -78,7 +85,7 @@ def _is_canonical(raw: bytes) -> bool:
     return True
 
 
-def complete(case: Case) -> Iterator[Line]:
+def complete(case: Case) -> Iterator[ReportLine]:
     """What its entries call for is there, whatever the manifest names: anybody can write one. Told under `files`."""
     found = case.record.files
     if found is None:
@@ -90,10 +97,14 @@ def complete(case: Case) -> Iterator[Line]:
         yield from (fault(path, "missing") for path in proofs if path not in there)
         path = case.record.where(log.id, "handovers.json")
         if path not in there and any(log.subjects[index][0] == "log.key_added" for index in signed):
-            yield fault(path, "missing") if f"verifier/{_FOLLOWS_KEYS}" in there else cannot(path, "left_out")
+            yield (
+                fault(path, "missing")
+                if f"verifier/{_FOLLOWS_KEYS}" in there
+                else report_unchecked(path, "left_out")
+            )
 
 
-def agreed(case: Case) -> Iterator[Line]:
+def agreed(case: Case) -> Iterator[ReportLine]:
     """What the manifest says of the logs and of its subject is what the logs say. Told under `files`."""
     if case.manifest is None:
         return
@@ -118,7 +129,9 @@ def agreed(case: Case) -> Iterator[Line]:
         listed = any(
             entry.kind == "notice.D1" and entry.code == f"{cycle}-D1" and entry.facts for entry in notices
         )
-        yield (fault if listed else cannot)(MANIFEST, "manifest_of", of=of)  # D1 names every proposal
+        yield (fault if listed else report_unchecked)(
+            MANIFEST, "manifest_of", of=of
+        )  # D1 names every proposal
 
 
 def _is_of_another(case: Case) -> bool:

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry, Place
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.checks.period import in_force
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 HOLDING = {"received", "acknowledged", "rejected", "upheld"}
 """States of an objection that keep a gate shut: open ones (a rejection may still be appealed), and upheld ones,
@@ -70,17 +70,17 @@ class _Known:
             self.holding.setdefault((notice, against), {})[objection] = step
 
 
-def gate(case: Case) -> Iterator[Line]:
+def gate(case: Case) -> Iterator[ReportLine]:
     """Follow letter boxes and objections up to every release; the periods are those `period` counted."""
     known = _Known({str(one.facts.get("objection")): one for one in case.of("objection.") if one.facts})
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         return _look(case, entry, known)
 
-    yield from each(case, look, "notice.", "objection.", untold=known.miss)
+    yield from check_each_entry(case, look, "notice.", "objection.", untold=known.miss)
 
 
-def _look(case: Case, entry: Entry, known: _Known) -> Iterator[Line]:
+def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
     facts = shape.mapping(entry.facts)
     code = shape.text(facts, "notice")
     if entry.kind.startswith("objection."):
@@ -96,7 +96,7 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[Line]:
         yield from _released(case, entry, code, known)
 
 
-def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Line]:
+def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[ReportLine]:
     subject, box = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
     at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:
@@ -107,7 +107,7 @@ def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Li
     right = (notice.confirmed if box else notice.unconfirmed) if notice else None
     longer = code in known.longer
     if right is None:
-        yield cannot(entry.where, "gate_unknown", notice=code[:64])
+        yield report_unchecked(entry.where, "gate_unknown", notice=code[:64])
     elif gate_at <= right if longer else gate_at != right:
         due = f"> {right.isoformat()}" if longer else right.isoformat()
         yield fault(entry.where, "time_wrong", what="gate_at", said=gate_at.isoformat(), right=due)
@@ -116,7 +116,7 @@ def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Li
             yield fault(entry.where, "held", objection=objection[:64], notice=code[:64])
     about = (subject.partition(":")[2], code.rpartition("-")[0])
     unsure = longer or any(one in known.untold for one in about)
-    yield cannot(entry.where, "rests_withheld") if unsure else Checked(1)
+    yield report_unchecked(entry.where, "rests_withheld") if unsure else Checked(1)
 
 
 def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[str]:

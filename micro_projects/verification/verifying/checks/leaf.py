@@ -10,7 +10,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Entry, Log
-from micro_projects.verification.verifying.report import Checked, Fault, Line, fault
+from micro_projects.verification.verifying.report import Checked, Fault, ReportLine, fault
 
 KEYS = {"content", "issued_at", "kind", "place", "reason_code", "subject", "supersedes", "v"}
 _CONTENT = re.compile(r"sha256:[0-9a-f]{64}", re.ASCII)
@@ -19,7 +19,9 @@ _SUBJECT = re.compile(r"[a-z_]{1,40}:[A-Za-z0-9._-]{1,100}", re.ASCII)
 """Codes only: no free text and no names in what can never be removed."""
 
 
-def entry_of(log: Log, index: int, where: str, told: dict[str, Any]) -> Generator[Line, None, Entry | None]:
+def entry_of(
+    log: Log, index: int, where: str, told: dict[str, Any]
+) -> Generator[ReportLine, None, Entry | None]:
     """Check one machine form's entry; it comes back when it is the leaf at `index`."""
     said = told.get("index")
     if told.get("log") != log.id or said != index or isinstance(said, bool):

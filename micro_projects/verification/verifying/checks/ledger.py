@@ -13,7 +13,7 @@ from micro_projects.execution.funds.statement.adding_up import Moved, add_up
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry, Place
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.postings import (
     POSTING,
     Ledger,
@@ -23,10 +23,10 @@ from micro_projects.verification.verifying.postings import (
     ledgers,
     posting_of,
 )
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def ledger(case: Case) -> Iterator[Line]:
+def ledger(case: Case) -> Iterator[ReportLine]:
     """Add every cycle's postings up again."""
     found: dict[str, Ledger] = {}
     yield from ledgers(case, found)
@@ -36,7 +36,7 @@ def ledger(case: Case) -> Iterator[Line]:
         yield from _cycle(case, found[cycle])
     yield from _carried(case, found, unseen)
     taken: set[tuple[str, int]] = set()
-    yield from each(case, lambda entry: _struck(entry, found, taken), "money.strike")
+    yield from check_each_entry(case, lambda entry: _struck(entry, found, taken), "money.strike")
 
     of_project: dict[str, list[tuple[Posting, Place]]] = defaultdict(list)
     for book in found.values():
@@ -44,21 +44,21 @@ def ledger(case: Case) -> Iterator[Line]:
             one = book.postings[number]
             of_project[one.subject].append((one, case.place(book.where[number])))
 
-    def final(entry: Entry) -> Iterator[Line]:
+    def final(entry: Entry) -> Iterator[ReportLine]:
         books = [book for book in found.values() if entry.code.startswith(f"{book.cycle}-")]
         numbered = books[0].monthly | books[0].postings if books else {}
         return _final(entry, case.place(entry), of_project, unseen, numbered)
 
-    yield from each(case, final, "notice.E4")
+    yield from check_each_entry(case, final, "notice.E4")
 
 
-def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
+def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
     known = book.monthly | book.postings
     count = max(known, default=0)
     untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
     if len(known) < count:
         yield from _skipped(case, book, sorted(known), untold)
-        yield cannot(book.cycle[:64], "postings_missing", count=count - len(known), total=count)
+        yield report_unchecked(book.cycle[:64], "postings_missing", count=count - len(known), total=count)
         return
     balances: Counter[tuple[str, str]] = Counter()
     sums: Counter[str] = Counter()
@@ -71,17 +71,17 @@ def _cycle(case: Case, book: Ledger) -> Iterator[Line]:
             after[number] = sums.copy()
     for month, last in book.months:
         if _untold_since(case, book, last, month, untold):
-            yield cannot(month.where, "rests_withheld")
+            yield report_unchecked(month.where, "rests_withheld")
         else:
             yield from _balances(month, after[last])
     for year, last in book.years:
         if _untold_since(case, book, last, year, untold):
-            yield cannot(year.where, "rests_withheld")
+            yield report_unchecked(year.where, "rests_withheld")
         else:
             yield from _year(year, [known[number] for number in range(1, last + 1)])
 
 
-def _skipped(case: Case, book: Ledger, numbers: list[int], untold: list[Entry]) -> Iterator[Line]:
+def _skipped(case: Case, book: Ledger, numbers: list[int], untold: list[Entry]) -> Iterator[ReportLine]:
     """Where every entry is here, a number is left out only by an act withheld between the postings around it."""
     if not _every_entry(case):
         return
@@ -128,7 +128,7 @@ def _repeats(month: Entry, act: Entry) -> bool:
 
 def _post(
     book: Ledger, one: Posting, balances: Counter[tuple[str, str]], sums: Counter[str]
-) -> Iterator[Line]:
+) -> Iterator[ReportLine]:
     where = book.where[one.number].where if one.number in book.where else book.cycle[:64]
     if (one.act, one.gives, one.receives) not in FLOWS:
         yield fault(where, "flow", number=one.number, act=one.act[:40])
@@ -146,7 +146,7 @@ def _post(
     yield Checked(1)
 
 
-def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[Line]:
+def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[ReportLine]:
     """What a month repeats is what was disclosed with the act."""
     for number, one in sorted(book.monthly.items()):
         first = book.postings.get(number)
@@ -162,7 +162,7 @@ def _all_told(case: Case, book: Ledger, one: Posting, unseen: Unseen) -> bool:
     return case.logs[book.months[0][0].log].whole and one.act not in untold
 
 
-def _balances(month: Entry, right: Counter[str]) -> Iterator[Line]:
+def _balances(month: Entry, right: Counter[str]) -> Iterator[ReportLine]:
     try:
         said = shape.mapping(month.facts, "balances")
     except shape.Malformed as wrong:
@@ -176,7 +176,7 @@ def _balances(month: Entry, right: Counter[str]) -> Iterator[Line]:
     yield Checked(1)
 
 
-def _year(year: Entry, postings: list[Posting]) -> Iterator[Line]:
+def _year(year: Entry, postings: list[Posting]) -> Iterator[ReportLine]:
     """A year's statement is what its postings add up to."""
     known = [one for one in postings if {one.gives, one.receives} <= ACCOUNTS.keys()]
     right = add_up(Moved(one.subject, one.act, one.gives, one.receives, one.fen) for one in known).told()
@@ -192,7 +192,7 @@ def _in_order(said: Any) -> Any:
     return sorted(canonical.dump(line) for line in said) if isinstance(said, list) else said
 
 
-def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[Line]:
+def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[ReportLine]:
     """What a cycle brought forward is what an earlier one carried over, whole and once."""
     seen: set[str] = set()
     for cycle in sorted(found):
@@ -203,7 +203,7 @@ def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[L
             book = found.get(before)
             untold = "carry" in unseen.before(f"cycle:{before}", case.place(entry))
             if book is None or untold or len(book.postings) != max(book.postings, default=0):
-                yield cannot(entry.where, "carried_unknown", cycle=before[:64])
+                yield report_unchecked(entry.where, "carried_unknown", cycle=before[:64])
                 continue
             right = sum(one.fen for one in book.postings.values() if one.receives == "carried")
             if fen != right:
@@ -211,10 +211,10 @@ def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[L
             yield Checked(1)
 
 
-def _struck(entry: Entry, found: dict[str, Ledger], taken: set[tuple[str, int]]) -> Iterator[Line]:
+def _struck(entry: Entry, found: dict[str, Ledger], taken: set[tuple[str, int]]) -> Iterator[ReportLine]:
     """A counter-entry is the postings it names the other way round, whole, and none of them was `taken` back before."""
     cycle, numbers = cycle_of(entry), shape.numbers(entry.facts, "struck")
-    said = [posting_of(line, entry.subject) for line in shape.listed(entry.facts, "postings")]
+    said = [posting_of(line, entry.subject) for line in shape.get_list(entry.facts, "postings")]
     if len(said) != len(numbers):
         raise shape.Malformed("struck")
     book = found.get(cycle, Ledger(cycle))
@@ -236,21 +236,21 @@ def _final(
     of_project: dict[str, list[tuple[Posting, Place]]],
     unseen: Unseen,
     numbered: dict[int, Posting],
-) -> Iterator[Line]:
+) -> Iterator[ReportLine]:
     """A project's final account (E4) repeats its postings, and its sums are theirs; `numbered`: its cycle's."""
     facts = entry.facts
     assert facts is not None
     if "postings" not in facts:
-        yield cannot(entry.where, "no_postings")
+        yield report_unchecked(entry.where, "no_postings")
         return
     project = entry.subject.removesuffix("-E4").partition("-E4.")[0]
-    said = [posting_of(line, project) for line in shape.listed(facts, "postings")]
+    said = [posting_of(line, project) for line in shape.get_list(facts, "postings")]
     # what came after the statement (the retention's return) is not in it
     expected = [one for one, at in of_project.get(project, ()) if at < place]
     acts, known = unseen.before(project, place), set(expected)
     untold = {one for one in said if one.act in acts and numbered.get(one.number, one) == one} - known
     if acts and [one for one in said if one not in untold] == expected:
-        yield cannot(entry.where, "rests_withheld")
+        yield report_unchecked(entry.where, "rests_withheld")
     elif expected and said != expected:
         yield fault(entry.where, "final_postings")
     sums: Counter[str] = Counter()

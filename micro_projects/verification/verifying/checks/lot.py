@@ -8,23 +8,23 @@ from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.kernel.lot import population_hash as hash_of
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.limits import MOST_CODES
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def lot(case: Case) -> Iterator[Line]:
+def lot(case: Case) -> Iterator[ReportLine]:
     """Draw every lot again."""
     prepared: dict[str, Entry] = {}
     waiting: dict[str, Entry] = {}
     drawn: dict[str, Entry] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         code = shape.text(entry.facts, "lot")
         if entry.kind == "lot.prepared":
             yield from _prepared(entry)
             if code in waiting:
-                yield cannot(waiting[code].where, "not_drawn")
+                yield report_unchecked(waiting[code].where, "not_drawn")
             prepared[code] = waiting[code] = entry
         elif entry.kind == "lot.drawn":
             waiting.pop(code, None)
@@ -32,12 +32,12 @@ def lot(case: Case) -> Iterator[Line]:
             yield from _once(entry, drawn.get(code))
             drawn[code] = entry
 
-    yield from each(case, look, "lot.")
+    yield from check_each_entry(case, look, "lot.")
     for code in sorted(waiting):
-        yield cannot(waiting[code].where, "not_drawn")
+        yield report_unchecked(waiting[code].where, "not_drawn")
 
 
-def _prepared(entry: Entry) -> Iterator[Line]:
+def _prepared(entry: Entry) -> Iterator[ReportLine]:
     codes = _codes(entry, "codes")
     try:
         right = hash_of(codes).hex()
@@ -47,7 +47,7 @@ def _prepared(entry: Entry) -> Iterator[Line]:
         yield fault(entry.where, "population")
 
 
-def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[Line]:
+def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[ReportLine]:
     facts = entry.facts
     disclosed = Draw(
         shape.digest(facts, "population"),
@@ -57,7 +57,7 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[Line]:
         tuple(_codes(entry, "order")),
     )
     if prepared is None:
-        yield cannot(entry.where, "not_prepared")
+        yield report_unchecked(entry.where, "not_prepared")
     else:
         yield from _bound(case, entry, prepared, disclosed)
     codes = _codes(prepared, "codes") if prepared is not None else list(disclosed.order)
@@ -66,21 +66,21 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[Line]:
     yield Checked(1)
 
 
-def _once(entry: Entry, before: Entry | None) -> Iterator[Line]:
+def _once(entry: Entry, before: Entry | None) -> Iterator[ReportLine]:
     """A lot has one result. A log that went on after a loss may have forgotten it."""
     if before is None or shape.digest(before.facts, "seed") == shape.digest(entry.facts, "seed"):
         return
     if before.log == entry.log:
         yield fault(entry.where, "drawn_twice", first=before.where)
     else:
-        yield cannot(entry.where, "drawn_before", first=before.where)
+        yield report_unchecked(entry.where, "drawn_before", first=before.where)
 
 
-def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[Line]:
+def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[ReportLine]:
     """The root is the log's just after the population was fixed, and the number came after that."""
     tree = case.logs[prepared.log].tree
     if tree is None:
-        yield cannot(entry.where, "no_leaves")
+        yield report_unchecked(entry.where, "no_leaves")
     elif tree.root(prepared.index + 1) != disclosed.log_root:
         yield fault(entry.where, "lot_root", size=prepared.index + 1)
     due = shape.instant(prepared.facts, "number_due_at")

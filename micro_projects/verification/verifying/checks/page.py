@@ -11,20 +11,20 @@ from micro_projects.verification.verifying.case import Case, Log
 from micro_projects.verification.verifying.checks.page_figures import PAGE, compare_figures
 from micro_projects.verification.verifying.readable.page import SignedLog, read_revision, render_page
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions
-from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
 
 _RENDERER = "verifier/micro_projects/verification/verifying/readable/"
 """A bundle that ships this folder was made by a version whose pages name their revision."""
 _MALFORMED = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 
 
-def page(case: Case) -> Iterator[Line]:
+def page(case: Case) -> Iterator[ReportLine]:
     """Check the readable page. An older bundle's page cannot be regenerated and is reported as unauthenticated."""
     found = case.record.files
     if found is None or PAGE not in found.sizes or PAGE in case.doubted:
         return
     if any(where.startswith("logs/") for where in case.doubted):
-        yield cannot(PAGE, "readable_rests")
+        yield report_unchecked(PAGE, "readable_rests")
         return
     try:
         given = found.read(PAGE)
@@ -41,7 +41,7 @@ def page(case: Case) -> Iterator[Line]:
         yield _compare_page(case, given, revision or len(load_revisions()))
 
 
-def _compare_page(case: Case, given: bytes, revision: int) -> Line:
+def _compare_page(case: Case, given: bytes, revision: int) -> ReportLine:
     logs = [
         SignedLog(
             log.id,

@@ -16,7 +16,7 @@ from typing import Any
 
 from micro_projects.disclosure.facts.own_parts import whole_facts
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 PAGE = "index.html"
 _ENTRY = re.compile(r"logs/([^/]+)/disclosures/([0-9]{1,16})\.json")
@@ -76,7 +76,7 @@ class _Rows(HTMLParser):
             (row.labels if self._label else row.words).append(data)
 
 
-def compare_figures(case: Case, page: bytes) -> Iterator[Line]:
+def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
     """Compare every row with the entries it links to, and report entries that the page leaves out."""
     try:
         read = _Rows()
@@ -94,10 +94,10 @@ def compare_figures(case: Case, page: bytes) -> Iterator[Line]:
     shown = {key for row in read.rows for key in row.about}
     for log, index in sorted(told.keys() - shown):
         yield fault(PAGE, "page_lacks", log=log, index=index)
-    yield cannot(PAGE, "page_words")
+    yield report_unchecked(PAGE, "page_words")
 
 
-def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[Line]:
+def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[ReportLine]:
     for log, index in row.about:
         if (log, index) not in told:
             yield fault(PAGE, "page_absent", log=log, index=index)
@@ -118,7 +118,7 @@ def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> It
     yield Checked(len(about))
 
 
-def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[Line]:
+def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
     """Beside its rows the page says no amount but in a title, and no root or key but those of the logs."""
     heads = "".join(log.head.root.hex() for log in case.logs.values() if log.head)
     for word in _WORD.findall(" ".join([*row.words, *row.labels])):

@@ -14,10 +14,10 @@ from typing import Any
 
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.checks.returned import Sources, returned
 from micro_projects.verification.verifying.postings import Posting, Unseen, posting_of
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 HANDS = ("requested", "verified", "released")
 TOKEN = re.compile("[0-9a-f]{16}")
@@ -53,15 +53,15 @@ class _Money:
     sources: defaultdict[str, Sources] = field(default_factory=lambda: defaultdict(Sources))
 
 
-def payment(case: Case) -> Iterator[Line]:
+def payment(case: Case) -> Iterator[ReportLine]:
     """Follow each project's money in the log's order."""
     money = _Money()
     unseen = Unseen(case)
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         assert entry.facts is not None
         if entry.kind == "round.frozen":
-            for line in shape.listed(entry.facts, "projects"):
+            for line in shape.get_list(entry.facts, "projects"):
                 code = shape.text(line, "code")
                 money.resolved[code], money.frozen_in[code] = shape.number(line, "cost"), entry.log
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
@@ -78,13 +78,13 @@ def payment(case: Case) -> Iterator[Line]:
                 if code.rpartition("-")[0] == cycle:
                     del money.resolved[code]
 
-    yield from each(case, look, "round.frozen", "money.", untold=untold)
+    yield from check_each_entry(case, look, "round.frozen", "money.", untold=untold)
 
 
-def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[Line]:
+def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
     code = entry.code
     assert entry.facts is not None
-    for line in shape.listed(entry.facts, "postings"):
+    for line in shape.get_list(entry.facts, "postings"):
         _post(posting_of(line, entry.subject), code, money)
     # Between two logs a later ballot can be missing.
     if entry.kind == "money.commit" and money.frozen_in.get(code) == entry.log:
@@ -98,20 +98,20 @@ def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[Line]:
         yield from _hands(entry)
         yield from _invoice(entry, money)
         if not money.contracted[code]:
-            yield cannot(entry.where, "no_contract", project=code[:64])
+            yield report_unchecked(entry.where, "no_contract", project=code[:64])
         elif money.paid[code] > money.contracted[code]:
             most, paid = money.contracted[code], money.paid[code]
             over = fault(entry.where, "overpaid", project=code[:64], paid=paid, most=most)
-            yield cannot(entry.where, "rests_withheld") if unseen & MORE_TO_PAY else over
+            yield report_unchecked(entry.where, "rests_withheld") if unseen & MORE_TO_PAY else over
         yield Checked(1)
 
 
 def _whole(entry: Entry) -> int:
     assert entry.facts is not None
-    return sum(posting_of(line, entry.subject).fen for line in shape.listed(entry.facts, "postings"))
+    return sum(posting_of(line, entry.subject).fen for line in shape.get_list(entry.facts, "postings"))
 
 
-def _reversed(entry: Entry, code: str, money: _Money) -> Iterator[Line]:
+def _reversed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
     assert entry.facts is not None
     proposed, confirmed, released = _tokens(shape.mapping(entry.facts, "hands"), BACK)
     if confirmed in (proposed, released):
@@ -119,7 +119,7 @@ def _reversed(entry: Entry, code: str, money: _Money) -> Iterator[Line]:
     number, back = shape.number(entry.facts, "number", 1), _whole(entry)
     paid = money.requests.pop((code, str(number)), None)
     if paid is None:
-        yield cannot(entry.where, "no_payment", number=number)
+        yield report_unchecked(entry.where, "no_payment", number=number)
     elif paid != back:
         yield fault(entry.where, "reversed_other", number=number, fen=back, paid=paid)
     if "invoice" in entry.facts:
@@ -148,31 +148,31 @@ def _post(one: Posting, code: str, money: _Money) -> None:
             money.contracted[code] -= one.fen
 
 
-def _committed(entry: Entry, code: str, money: _Money) -> Iterator[Line]:
+def _committed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
     fen, most = money.committed[code], money.resolved.get(code)
     if most is not None and fen > most and code not in money.faulted:
         money.faulted.add(code)
         yield fault(entry.where, "over_resolved", project=code[:64], fen=fen, most=most)
 
 
-def _contract(entry: Entry, code: str, money: _Money, unseen: set[str]) -> Iterator[Line]:
+def _contract(entry: Entry, code: str, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
     assert entry.facts is not None
     resolved = money.resolved.get(code, money.committed.get(code))
     if resolved is None:
-        yield cannot(entry.where, "not_resolved", project=code[:64])
+        yield report_unchecked(entry.where, "not_resolved", project=code[:64])
         return
     yield from _committed(entry, code, money)
     most = resolved + money.supplements[code]
     if money.contracted[code] > most:
         over = fault(entry.where, "over_resolved", project=code[:64], fen=money.contracted[code], most=most)
-        yield cannot(entry.where, "rests_withheld") if unseen & MORE_TO_BIND else over
+        yield report_unchecked(entry.where, "rests_withheld") if unseen & MORE_TO_BIND else over
     yield Checked(1)
 
 
-def _hands(entry: Entry) -> Iterator[Line]:
+def _hands(entry: Entry) -> Iterator[ReportLine]:
     assert entry.facts is not None
     if "hands" not in entry.facts:
-        yield cannot(entry.where, "hands_unknown")
+        yield report_unchecked(entry.where, "hands_unknown")
         return
     three = _tokens(shape.mapping(entry.facts, "hands"), HANDS)
     if len(set(three)) != len(three):
@@ -187,10 +187,10 @@ def _tokens(hands: dict[str, Any], names: tuple[str, ...]) -> list[str]:
     return tokens
 
 
-def _invoice(entry: Entry, money: _Money) -> Iterator[Line]:
+def _invoice(entry: Entry, money: _Money) -> Iterator[ReportLine]:
     assert entry.facts is not None
     if "invoice" not in entry.facts:
-        yield cannot(entry.where, "no_invoice")
+        yield report_unchecked(entry.where, "no_invoice")
         return
     invoice = shape.mapping(entry.facts, "invoice")
     key = shape.text(invoice, "issuer"), shape.text(invoice, "number")
@@ -203,7 +203,7 @@ def _invoice(entry: Entry, money: _Money) -> Iterator[Line]:
     elif freed := next((one for one in money.freed if key in one), None):
         money.freed.remove(freed)
         del money.invoices[key]
-        yield cannot(entry.where, "rests_withheld")
+        yield report_unchecked(entry.where, "rests_withheld")
         yield from _invoice(entry, money)
     else:
         yield fault(entry.where, "invoice_twice", number=key[1][:40], first=first.where)

@@ -21,25 +21,32 @@ from micro_projects.verification.verifying.calendars import (
     stated,
 )
 from micro_projects.verification.verifying.case import Case, Entry, Place
-from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.report import Cannot, Checked, Fault, Line, cannot, fault
+from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.report import (
+    Cannot,
+    Checked,
+    Fault,
+    ReportLine,
+    fault,
+    report_unchecked,
+)
 
 
-def period(case: Case) -> Iterator[Line]:
+def period(case: Case) -> Iterator[ReportLine]:
     """Count every period again, and every extension of one; `case.periods` then holds what is in force when."""
     calendars: dict[str, Calendar] = {}
     longer: set[str] = set()
 
-    def version(entry: Entry) -> Iterator[Line]:
+    def version(entry: Entry) -> Iterator[ReportLine]:
         try:
             made = calendar_of(shape.mapping(entry.facts))
         except NoZone as zone:
-            yield cannot(entry.where, "no_zone", zone=str(zone))
+            yield report_unchecked(entry.where, "no_zone", zone=str(zone))
             return
         if calendars.setdefault(made.version, made) != made:
             yield fault(entry.where, "calendar_twice", version=made.version[:40])
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         if entry.kind == "notice.extended":
             yield from _extended(case, entry, calendars, entry.subject in longer)
             longer.discard(entry.subject)
@@ -51,18 +58,18 @@ def period(case: Case) -> Iterator[Line]:
             longer.add(entry.subject)
 
     # a version may be disclosed after what was counted by it (an older application): all are read first
-    yield from each(case, version, "calendar.version")
-    yield from each(case, look, "notice.", untold=untold)
+    yield from check_each_entry(case, version, "calendar.version")
+    yield from check_each_entry(case, look, "notice.", untold=untold)
 
 
-def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[Line]:
+def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[ReportLine]:
     said = stated(entry)
     if said is None:
         return  # nothing waits for it
     case.periods.setdefault(shape.text(entry.facts, "notice"), []).append((case.place(entry), said))
     calendar = calendars.get(said.calendar)
     if calendar is None:
-        yield cannot(entry.where, "no_calendar", version=said.calendar[:40])
+        yield report_unchecked(entry.where, "no_calendar", version=said.calendar[:40])
         return
     right = counted(entry.issued_at, said.days, calendar)
     lines = [
@@ -76,14 +83,14 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
     yield Checked(1)
 
 
-def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: bool) -> Iterator[Line]:
+def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: bool) -> Iterator[ReportLine]:
     """`longer`: the notice's extension before this one is without facts."""
     facts = entry.facts
     periods = case.periods.get(shape.text(facts, "notice"))
     version = shape.text(facts, "calendar")
     ends = shape.instant(facts, "ends_at")
     if periods is None:
-        yield cannot(entry.where, "no_notice", notice=shape.text(facts, "notice")[:64])
+        yield report_unchecked(entry.where, "no_notice", notice=shape.text(facts, "notice")[:64])
         return
     before = periods[-1][1]
     if longer:
@@ -97,7 +104,7 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
     needed = (version, before.calendar) if shape.text(facts, "extended_for") == "calendar" else (version,)
     if missing := [one for one in needed if one not in calendars]:
         periods.append((case.place(entry), told))
-        yield cannot(entry.where, "no_calendar", version=missing[0][:40])
+        yield report_unchecked(entry.where, "no_calendar", version=missing[0][:40])
         return
     right = extended(entry, before, calendars[version], calendars.get(before.calendar))
     if longer and right.ends != ends:  # what is withheld may have gone over to another edition
@@ -122,7 +129,7 @@ def in_force(periods: list[tuple[Place, Stated]], at: Place) -> Stated | None:
 
 def _same(where: str, what: str, said: datetime | None, right: datetime) -> Fault | Cannot | None:
     if said is None:
-        return cannot(where, "time_not_disclosed", what=what)
+        return report_unchecked(where, "time_not_disclosed", what=what)
     if said != right:
         return fault(where, "time_wrong", what=what, said=said.isoformat(), right=right.isoformat())
     return None

@@ -8,10 +8,10 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Log
 from micro_projects.verification.verifying.limits import MOST_NOTE
-from micro_projects.verification.verifying.report import Broken, Checked, Line, fault
+from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault
 
 
-def proofs(case: Case) -> Iterator[Line]:
+def proofs(case: Case) -> Iterator[ReportLine]:
     """Check every proof of every log; an address gives them one by one and is not asked."""
     found = case.record.files
     if found is None:

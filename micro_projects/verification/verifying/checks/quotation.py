@@ -10,26 +10,26 @@ from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def quotation(case: Case) -> Iterator[Line]:
+def quotation(case: Case) -> Iterator[ReportLine]:
     """Follow each project's invitations in the log's order."""
     opens: dict[str, datetime] = {}
     offered: dict[str, set[tuple[str, int]]] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         facts = entry.facts
         if entry.kind == "project.invite":
             opens[entry.code] = shape.instant(facts, "opens_at")
         elif entry.kind == "project.opened":
-            lines = shape.listed(facts, "quotations")
+            lines = shape.get_list(facts, "quotations")
             offered[entry.code] = {(shape.text(q, "contractor"), shape.number(q, "fen")) for q in lines}
             if entry.is_before(opens.get(entry.code, entry.issued_at)):
                 yield fault(entry.where, "opened_early")
             if any("receipt" not in shape.mapping(one) for one in lines):
-                yield cannot(entry.where, "older_rules")
+                yield report_unchecked(entry.where, "older_rules")
                 return
             for n, one in enumerate(lines, 1):
                 yield from _receipt(entry, n, one)
@@ -37,7 +37,7 @@ def quotation(case: Case) -> Iterator[Line]:
             project = entry.code.rpartition("-E1")[0]
             chosen = shape.text(shape.mapping(facts, "contractor"), "credit_code"), shape.number(facts, "fen")
             if project not in offered:
-                yield cannot(entry.where, "no_quotations")
+                yield report_unchecked(entry.where, "no_quotations")
             elif chosen not in offered[project]:
                 yield fault(entry.where, "not_quoted")
         yield Checked(1)
@@ -48,15 +48,15 @@ def quotation(case: Case) -> Iterator[Line]:
         elif entry.kind == "project.opened":
             offered.pop(entry.code, None)
 
-    yield from each(case, look, "project.invite", "project.opened", "notice.E1", untold=untold)
+    yield from check_each_entry(case, look, "project.invite", "project.opened", "notice.E1", untold=untold)
 
 
-def _receipt(entry: Entry, n: int, one: dict[str, Any]) -> Iterator[Line]:
+def _receipt(entry: Entry, n: int, one: dict[str, Any]) -> Iterator[ReportLine]:
     words = ""
     if one.get("text"):
         part = shape.text(shape.mapping(one, "text"), "part")
         if part not in entry.said:
-            yield cannot(entry.where, "part_redacted", part=part[:64])
+            yield report_unchecked(entry.where, "part_redacted", part=part[:64])
             return
         words = entry.said[part]
     number, fen, days = (

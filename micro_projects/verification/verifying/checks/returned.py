@@ -15,7 +15,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.postings import Posting, posting_of
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 BACK = ("pool", "contributed")
 WITHIN = frozenset({"pay", "reverse", "replace", "release_retention"})
@@ -35,12 +35,14 @@ class Sources:
 
 
 @renamed(held="sources")
-def returned(entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = frozenset()) -> Iterator[Line]:
+def returned(
+    entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = frozenset()
+) -> Iterator[ReportLine]:
     """Follow one disclosure about a project's money; those before it were followed, but for the acts `unseen`."""
     facts = entry.facts
     assert facts is not None
-    postings = [posting_of(line, entry.subject) for line in shape.listed(facts, "postings")]
-    rests = [cannot(entry.where, "rests_withheld")]
+    postings = [posting_of(line, entry.subject) for line in shape.get_list(facts, "postings")]
+    rests = [report_unchecked(entry.where, "rests_withheld")]
     before = sources.pledged.copy()
     if entry.kind == "money.strike":
         for number in shape.numbers(facts, "struck"):
@@ -60,7 +62,7 @@ def returned(entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = froze
         sources.public += one.fen * ((one.gives not in OF_PROJECT) - (one.receives not in OF_PROJECT))
 
 
-def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[Line]:
+def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[ReportLine]:
     """It may be lowered, with a reason that is public; never raised."""
     if "penalty_share" not in contract:
         return
@@ -72,7 +74,7 @@ def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[Line]
     yield Checked(1)
 
 
-def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[Line]:
+def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[ReportLine]:
     left: Counter[str] = Counter()
     for one in postings:
         if one.receives in BACK:
@@ -85,7 +87,7 @@ def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator
         has = [one - share for one, share in zip(has, shares, strict=True)]
         right.update({number: share.fen for number, share in zip(numbers, shares[1:], strict=True)})
     assert entry.facts is not None
-    lines = shape.listed(entry.facts, "given_back") if "given_back" in entry.facts else []
+    lines = shape.get_list(entry.facts, "given_back") if "given_back" in entry.facts else []
     said = Counter({shape.number(line, "number", 1): shape.number(line, "fen", 1) for line in lines})
     for number in sorted(said.keys() | right.keys()):
         if said[number] != right[number]:

@@ -8,11 +8,11 @@ from micro_projects.kernel.tlog import tiles
 from micro_projects.verification.verifying.case import Case, Log
 from micro_projects.verification.verifying.limits import MOST_LEAVES
 from micro_projects.verification.verifying.progress import Progress
-from micro_projects.verification.verifying.report import Broken, Checked, Line, Unreadable, fault
+from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, Unreadable, fault
 from micro_projects.verification.verifying.tree import HASH, Tree
 
 
-def root(case: Case, progress: Progress) -> Iterator[Line]:
+def root(case: Case, progress: Progress) -> Iterator[ReportLine]:
     """Build every log's tree from its leaf tiles and compare."""
     for log in case.logs.values():
         if log.head is None:
@@ -31,7 +31,7 @@ def root(case: Case, progress: Progress) -> Iterator[Line]:
         yield from _above(case, log, tree)
 
 
-def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[Line, None, bytes | None]:
+def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[ReportLine, None, bytes | None]:
     """All leaf hashes; None when a tile is missing or of the wrong length: then nothing can be built."""
     rows: list[bytes] = []
     whole = True
@@ -51,7 +51,7 @@ def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[Li
     return b"".join(rows) if whole else None
 
 
-def _above(case: Case, log: Log, tree: Tree) -> Iterator[Line]:
+def _above(case: Case, log: Log, tree: Tree) -> Iterator[ReportLine]:
     for tile in tiles.all_tiles(tree.size):
         if tile.level == 0:
             continue

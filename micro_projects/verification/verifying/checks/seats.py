@@ -9,8 +9,8 @@ from micro_projects.supervision.oversight.supervisors import seat_rules
 from micro_projects.supervision.oversight.supervisors.seat_rules import Standing
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 MOST_CODES, MOST_PLACES = 10_000, 20
 """More of a community never put themselves forward; a larger lot is not seated again."""
@@ -27,14 +27,14 @@ class Known:
     """Kinds of its entries without facts; seats only until the next are known."""
 
 
-def seats(case: Case) -> Iterator[Line]:
+def seats(case: Case) -> Iterator[ReportLine]:
     """Seat every project's supervisors again, and everybody who came after them."""
     lots: dict[str, dict[str, Standing]] = {}
     projects: dict[str, Known] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         if entry.kind == "supervision.population" and "households" not in shape.mapping(entry.facts):
-            yield cannot(entry.where, "older_rules")
+            yield report_unchecked(entry.where, "older_rules")
         elif entry.kind == "supervision.population":
             lots[shape.text(entry.facts, "lot")] = _standing(entry)
             projects.setdefault(entry.code, Known()).places = _places(entry)
@@ -50,7 +50,9 @@ def seats(case: Case) -> Iterator[Line]:
     def untold(entry: Entry) -> None:
         projects.setdefault(entry.code, Known()).untold.add(entry.kind)
 
-    yield from each(case, look, "supervision.population", "supervision.seats", "lot.drawn", untold=untold)
+    yield from check_each_entry(
+        case, look, "supervision.population", "supervision.seats", "lot.drawn", untold=untold
+    )
 
 
 def _places(entry: Entry) -> int:
@@ -71,9 +73,9 @@ def _standing(entry: Entry) -> dict[str, Standing]:
     }
 
 
-def _seated(entry: Entry, known: Known | None) -> Iterator[Line]:
+def _seated(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
     if known is None or not known.drawn:
-        yield cannot(entry.where, "not_prepared")
+        yield report_unchecked(entry.where, "not_prepared")
         return
     office, left, passed = (
         set(shape.texts(entry.facts, key)) for key in ("in_office", "left_office", "passed_over")
@@ -85,7 +87,9 @@ def _seated(entry: Entry, known: Known | None) -> Iterator[Line]:
     if office != kept | {str(one.who) for one in taken}:
         of_untold_lot = known.untold and not office <= known.drawn.keys()
         unsure = of_untold_lot or "supervision.seats" in known.untold
-        yield cannot(entry.where, "rests_withheld") if unsure else fault(entry.where, "seated_other")
+        yield (
+            report_unchecked(entry.where, "rests_withheld") if unsure else fault(entry.where, "seated_other")
+        )
     known.untold.discard("supervision.seats")
     known.office = office
     yield Checked(1)

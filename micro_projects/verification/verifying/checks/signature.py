@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying.case import Case, Log
 from micro_projects.verification.verifying.heads import BadHead, Head, head_of
-from micro_projects.verification.verifying.report import Broken, Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
 
 if TYPE_CHECKING:
     from micro_projects.kernel.tlog import cosignature, note
@@ -17,13 +17,13 @@ if TYPE_CHECKING:
 MOST_KEY_LINES = 32
 
 
-def read_heads(case: Case) -> Iterator[Line]:
+def read_heads(case: Case) -> Iterator[ReportLine]:
     """Read every log's checkpoint, signed or not. Told under `signature`."""
     for name in case.record.unsigned:
         if name in case.logs:
             case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # the next log names its entries
         else:
-            yield cannot(case.record.name, "log_unsigned", log=name[:64])
+            yield report_unchecked(case.record.name, "log_unsigned", log=name[:64])
     for log in _signed(case):
         where = case.record.where(log.id, "checkpoint")
         try:
@@ -36,7 +36,7 @@ def read_heads(case: Case) -> Iterator[Line]:
             yield fault(where, "bad_checkpoint")
 
 
-def signature(case: Case) -> Iterator[Line]:
+def signature(case: Case) -> Iterator[ReportLine]:
     """Check every note with its log's keys, and the cosignatures with the witnesses'."""
     try:
         import cryptography  # noqa: F401 - asked for here, so that a machine without it says so and nothing passes
@@ -52,7 +52,7 @@ def _signed(case: Case) -> list[Log]:
     return [log for log in case.logs.values() if log.id not in case.record.unsigned]
 
 
-def _of_log(case: Case, log: Log) -> Iterator[Line]:
+def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
     from micro_projects.kernel.tlog import note
 
     where = case.record.where(log.id, "checkpoint")
@@ -76,7 +76,7 @@ def _of_log(case: Case, log: Log) -> Iterator[Line]:
     yield from _cosignatures(case, log, opened)
 
 
-def _keys(case: Case, log: Log) -> Generator[Line, None, list[note.Verifier]]:
+def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifier]]:
     from micro_projects.kernel.tlog import note
 
     where, keys = case.record.where(log.id, "key"), list[note.Verifier]()
@@ -96,7 +96,7 @@ def _keys(case: Case, log: Log) -> Generator[Line, None, list[note.Verifier]]:
     return keys
 
 
-def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[Line]:
+def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[ReportLine]:
     """Lines of witnesses in the note itself (at an address) and beside the bundle."""
     own = {key.key_hash for key in opened.keys}
     lines = [one.line for one in opened.signatures if one.key_hash not in own]
@@ -111,7 +111,7 @@ def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[Line]:
             yield said
 
 
-def _witnesses(case: Case) -> Generator[Line, None, list[cosignature.Verifier]]:
+def _witnesses(case: Case) -> Generator[ReportLine, None, list[cosignature.Verifier]]:
     from micro_projects.kernel.tlog import cosignature, note
 
     found = list[cosignature.Verifier]()
@@ -123,7 +123,9 @@ def _witnesses(case: Case) -> Generator[Line, None, list[cosignature.Verifier]]:
     return found
 
 
-def _cosigned(where: str, line: str, text: str, witnesses: list[cosignature.Verifier]) -> Iterator[Line]:
+def _cosigned(
+    where: str, line: str, text: str, witnesses: list[cosignature.Verifier]
+) -> Iterator[ReportLine]:
     from micro_projects.kernel.tlog import cosignature, note
 
     try:
@@ -132,7 +134,7 @@ def _cosigned(where: str, line: str, text: str, witnesses: list[cosignature.Veri
         yield fault(where, "bad_cosignature", witness=line[:40])
         return
     if all((w.name, w.key_hash) != (one.name, one.key_hash) for w in witnesses):
-        yield cannot(where, "unknown_witness", witness=one.name)
+        yield report_unchecked(where, "unknown_witness", witness=one.name)
         return
     try:
         _, at = cosignature.verify(line, text, witnesses)

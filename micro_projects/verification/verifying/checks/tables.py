@@ -23,7 +23,14 @@ from micro_projects.disclosure.open_data.tables.cells import restored
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure, Where
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.report import Broken, Checked, Fault, Line, cannot, fault
+from micro_projects.verification.verifying.report import (
+    Broken,
+    Checked,
+    Fault,
+    ReportLine,
+    fault,
+    report_unchecked,
+)
 
 FOLDER = "data/"
 PROGRAMS = ("check.html", "verifier/")
@@ -38,20 +45,20 @@ _WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeErro
 """What facts of another form lead to."""
 
 
-def tables(case: Case) -> Iterator[Line]:
+def tables(case: Case) -> Iterator[ReportLine]:
     """Make each file again; what cannot be made is named."""
     found = case.record.files
     if found is None:
         return
     for path in PROGRAMS:
         if any(one.startswith(path) for one in found.sizes):
-            yield cannot(path, "program_unproved")
+            yield report_unchecked(path, "program_unproved")
     for path in found.sizes:
         if not path.startswith(_OTHERS) and path not in (*PROGRAMS, "index.html", "manifest.json"):
-            yield cannot(path, "table_not_made")
+            yield report_unchecked(path, "table_not_made")
     paths = [path for path in found.sizes if path.startswith(FOLDER) and path not in case.doubted]
     if any(where.startswith("logs/") for where in case.doubted):
-        yield from (cannot(path, "readable_rests") for path in paths)
+        yield from (report_unchecked(path, "readable_rests") for path in paths)
         return
     given: dict[str, bytes] = {}
     for path in paths:
@@ -62,12 +69,12 @@ def tables(case: Case) -> Iterator[Line]:
     data = _dataset(case, given)
     if any(path.startswith("verifier/") for path in found.sizes):  # the application made it
         there = found.sizes.keys() | case.doubted
-        yield from (cannot(path, "left_out") for path in _lacking(data, there))
+        yield from (report_unchecked(path, "left_out") for path in _lacking(data, there))
     earlier = _as_earlier(data) if data else ()
     for name, body in sorted(given.items()):
         line = _compared(FOLDER + name, body, _made(data, name))
         if isinstance(line, Fault) and any(_is_of(one, name, body) for one in earlier):
-            line = cannot(FOLDER + name, "table_earlier")
+            line = report_unchecked(FOLDER + name, "table_earlier")
         yield line
 
 
@@ -180,9 +187,9 @@ def _where(of: str, given: Mapping[str, bytes]) -> Where:
     )
 
 
-def _compared(path: str, given: bytes, made: bytes | None) -> Line:
+def _compared(path: str, given: bytes, made: bytes | None) -> ReportLine:
     if made is None:
-        return cannot(path, "table_not_made")
+        return report_unchecked(path, "table_not_made")
     if given == made:
         return Checked(1)
     try:
@@ -193,7 +200,7 @@ def _compared(path: str, given: bytes, made: bytes | None) -> Line:
     if found is not None and not path.endswith(DESCRIBED):
         place, said, right = found
         return fault(path, "table_other", place=place, said=said, right=right)
-    return cannot(path, "table_shape", what=_shape(one, other))
+    return report_unchecked(path, "table_shape", what=_shape(one, other))
 
 
 def _value(path: str, body: bytes) -> Any:

@@ -10,9 +10,9 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry
-from micro_projects.verification.verifying.checks.each import each
+from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.recount import Result, ballots_of, count_again, least_score
-from micro_projects.verification.verifying.report import Checked, Line, cannot, fault
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 _NOT_FROZEN = {"hash", "public_key"}
 
@@ -30,14 +30,14 @@ class _Round:
     """Order of every lot drawn for it, by its sorted codes."""
 
 
-def tally(case: Case) -> Iterator[Line]:
+def tally(case: Case) -> Iterator[ReportLine]:
     """Count every round again."""
     rounds: dict[str, _Round] = {}
 
-    def look(entry: Entry) -> Iterator[Line]:
+    def look(entry: Entry) -> Iterator[ReportLine]:
         return _collect(entry, rounds)
 
-    yield from each(case, look, "round.", "notice.D3", "lot.drawn")
+    yield from check_each_entry(case, look, "round.", "notice.D3", "lot.drawn")
     for code, found in sorted(rounds.items()):
         try:
             yield from _recount(code, found)
@@ -46,7 +46,7 @@ def tally(case: Case) -> Iterator[Line]:
             yield fault(entry.where if entry else code[:64], "malformed", key=wrong.key[:64])
 
 
-def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[Line]:
+def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
     facts = entry.facts
     assert facts is not None
     if entry.kind == "lot.drawn":
@@ -73,22 +73,22 @@ def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[Line]:
         found.result = entry
 
 
-def _recount(code: str, found: _Round) -> Iterator[Line]:
+def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
     if found.counted is None and found.result is None:
         return  # still running, or void: nothing was claimed
     frozen = found.frozen
     last = found.result or found.counted
     assert last is not None
     if frozen is None:
-        yield cannot(last.where, "not_frozen", round=code[:64])
+        yield report_unchecked(last.where, "not_frozen", round=code[:64])
         return
     facts = shape.mapping(frozen.facts)
     if shape.text(facts, "resolve_by") != "residents":
-        yield cannot(last.where, "by_council", round=code[:64])
+        yield report_unchecked(last.where, "by_council", round=code[:64])
         return
     if found.result is None or found.result.records is None:
         left_to_council = (last.facts or {}).get("resolve_by") == "council"
-        yield cannot(last.where, "by_council" if left_to_council else "no_records", round=code[:64])
+        yield report_unchecked(last.where, "by_council" if left_to_council else "no_records", round=code[:64])
         return
     ballots, problem = ballots_of(found.result.records, facts)
     if problem:
@@ -99,7 +99,7 @@ def _recount(code: str, found: _Round) -> Iterator[Line]:
     except (Refused, ValueError):
         raise shape.Malformed("projects") from None
     if result.needs_lot:
-        yield cannot(last.where, "tie_not_drawn", round=code[:64])
+        yield report_unchecked(last.where, "tie_not_drawn", round=code[:64])
         return
     yield from _compare(code, found, result, least_score(facts, len(ballots)))
     yield Checked(1)
@@ -113,7 +113,7 @@ def _ties(found: _Round) -> dict[str, int] | None:
     return {shape.text(found.tie, drawn): rank for rank, drawn in enumerate(order, 1)}
 
 
-def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iterator[Line]:
+def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iterator[ReportLine]:
     """Every figure anybody stated about the result."""
     if found.counted is not None:
         facts, where = found.counted.facts, found.counted.where
@@ -135,7 +135,7 @@ def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iter
     yield from _same(
         where, code, "frozen_hash", facts and facts.get("frozen_hash"), found.frozen.facts.get("hash")
     )
-    lines = {shape.text(line, "code"): line for line in shape.listed(facts, "projects")}
+    lines = {shape.text(line, "code"): line for line in shape.get_list(facts, "projects")}
     yield from _same(where, code, "projects", sorted(lines), sorted(right.votes))
     for project, line in lines.items():
         said = (line.get("votes"), line.get("funded"), line.get("cost"))
@@ -145,7 +145,7 @@ def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iter
             yield from _same(where, code, project[:40], line["score"], right.scores.get(project))
 
 
-def _same(where: str, code: str, what: str, said: object, right: object) -> Iterator[Line]:
+def _same(where: str, code: str, what: str, said: object, right: object) -> Iterator[ReportLine]:
     if said != right:
         yield fault(where, "tally_other", round=code[:64], what=what, said=_short(said), right=_short(right))
 

@@ -76,7 +76,7 @@ class Bought:
 
 
 @dataclass(slots=True)
-class Course:
+class SharesRun:
     """The run from one start. `ties`: the choices among equals that another order could change, as they came.
 
     `short`: projects whose supporters had too little when it ended; `excluded`: project → the one bought for
@@ -101,7 +101,7 @@ class Hints:
     difference of every price, which is no higher here; a little is added for what floats leave out.
     """
 
-    def __init__(self, lower: Course, start: Fraction) -> None:
+    def __init__(self, lower: SharesRun, start: Fraction) -> None:
         self.purchases = lower.bought
         self.number = 0
         self.rise = float(start - lower.start)
@@ -142,7 +142,7 @@ class Run(ABC):
         rank: Sequence[int],
         groups: Mapping[int, tuple[str, ...]],
     ) -> None:
-        self.course = Course(start)
+        self.course = SharesRun(start)
         self.costs, self.rank, self.groups = costs, rank, groups
         self.taken: dict[str, int] = {}
         self.known: dict[int, Bound] = {}
@@ -189,8 +189,8 @@ class Run(ABC):
         return None if look is None else self.rho(look)
 
     def go(
-        self, voters: Mapping[int, int], lower: Course | None = None, prove: bool = False
-    ) -> Course | None:
+        self, voters: Mapping[int, int], lower: SharesRun | None = None, prove: bool = False
+    ) -> SharesRun | None:
         """Buy until nothing is affordable. `voters`: how many support each project that can be bought.
 
         `lower`, the course of a lower start, makes it quicker. With `prove`: None as soon as it is not proved that

@@ -7,7 +7,7 @@ from fractions import Fraction
 from typing import Any, Protocol
 
 from micro_projects.voting.counting.equal_shares import plain as equal_shares_plain
-from micro_projects.voting.counting.equal_shares.course import Course, Run
+from micro_projects.voting.counting.equal_shares.course import Run, SharesRun
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
 from micro_projects.voting.counting.round_data import RoundData
 from micro_projects.voting.counting.standing import Rule
@@ -28,8 +28,8 @@ class Shares(Protocol):
     def votes(self, project: int) -> int: ...
 
     def run(
-        self, start: Fraction, rank: Sequence[int], lower: Course | None = None, prove: bool = False
-    ) -> Course | None: ...
+        self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
+    ) -> SharesRun | None: ...
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run: ...
 

@@ -13,15 +13,15 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Protocol
 
-from micro_projects.voting.counting.equal_shares.course import Choice, Course
+from micro_projects.voting.counting.equal_shares.course import Choice, SharesRun
 
 
 class Runs(Protocol):
     """Runs from one start; with `prove`, None when it is not proved to buy the same from `lower` up to here."""
 
     def __call__(
-        self, start: Fraction, lower: Course | None = None, prove: bool = False
-    ) -> Course | None: ...
+        self, start: Fraction, lower: SharesRun | None = None, prove: bool = False
+    ) -> SharesRun | None: ...
 
 
 MOST_PATIENCE = 16
@@ -33,9 +33,9 @@ class Raised:
     """The course that counts, after how many `raises`; `beyond`: the first that costs too much, if any.
     `ties`: all that came up on the way, each once, as in `Course`."""
 
-    course: Course
+    course: SharesRun
     raises: int
-    beyond: Course | None
+    beyond: SharesRun | None
     ties: list[Choice]
 
 
@@ -45,7 +45,7 @@ class Level:
 
     first: int
     last: int
-    course: Course
+    course: SharesRun
 
 
 def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
@@ -72,7 +72,7 @@ def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterato
         stride = stride if not same else 2 * stride if rest <= 0 else 1
 
 
-def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[Course], bool]) -> Raised:
+def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[SharesRun], bool]) -> Raised:
     """From `first` upwards. An outcome at `first` is within by itself: n voters with at most budget/n each."""
     levels = climb(run, first, step)
     counts = next(levels)

@@ -12,14 +12,14 @@ from dataclasses import dataclass
 from fractions import Fraction
 from math import floor
 
-from micro_projects.voting.counting.equal_shares.course import Bought, Course
+from micro_projects.voting.counting.equal_shares.course import Bought, SharesRun
 from micro_projects.voting.counting.equal_shares.engine import Shares, shares_of
 from micro_projects.voting.counting.equal_shares.levels import Raised, Runs, raised
 from micro_projects.voting.counting.equal_shares.ties import completion_ties, decided_ties
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
-from micro_projects.voting.counting.purse import Purse, Terms, Turn, spend
+from micro_projects.voting.counting.purse import AllocationStep, BudgetState, Terms, spend
 from micro_projects.voting.counting.round_data import Number, Project
-from micro_projects.voting.counting.standing import Allocation, Standing
+from micro_projects.voting.counting.standing import Allocation, ScoredRound
 from micro_projects.voting.counting.ties import Tie
 
 
@@ -28,7 +28,7 @@ class Outcome:
     """What one order of equals leads to: the course that counts, and the turns of all projects."""
 
     found: Raised
-    turns: tuple[Turn, ...]
+    turns: tuple[AllocationStep, ...]
     completion: Completion | None
 
     @property
@@ -41,7 +41,7 @@ class Outcome:
 class Method:
     """One rule over one standing round. `rising`: ``mes_add1``; `completed`: ``+greedy``."""
 
-    standing: Standing
+    standing: ScoredRound
     shares: Shares
     rising: bool
     completed: bool
@@ -104,7 +104,7 @@ class Method:
     def runs(self, rank: Sequence[int]) -> Runs:
         """Runs with equals in this order."""
 
-        def run(start: Fraction, lower: Course | None = None, prove: bool = False) -> Course | None:
+        def run(start: Fraction, lower: SharesRun | None = None, prove: bool = False) -> SharesRun | None:
             return self.shares.run(start, rank, lower, prove)
 
         return run
@@ -124,14 +124,16 @@ class Method:
     def _project(self, bought: Bought) -> Project:
         return self.standing.data.projects[bought.project]
 
-    def _purchases(self, course: Course) -> list[Turn]:
+    def _purchases(self, course: SharesRun) -> list[AllocationStep]:
         """The turns of what was bought. `remaining` is what the budget still held before."""
         turns = []
         remaining = self.standing.data.budget
         for bought in course.bought:
             project = self._project(bought)
             turns.append(
-                Turn(project.id, "bought" if project.cost <= remaining else "bought_over", remaining)
+                AllocationStep(
+                    project.id, "bought" if project.cost <= remaining else "bought_over", remaining
+                )
             )
             remaining -= project.cost
         return turns
@@ -146,12 +148,16 @@ class Method:
         terms = Terms(False, standing.rule.groups())
         taken = {group: name for name in bought for group in terms.groups.get(name, ())}
         allowance = standing.rule.overshoot * standing.data.budget if left >= 0 else 0
-        _, purses = spend(Purse(max(0, left), allowance, taken=taken), terms, contest)
+        _, purses = spend(BudgetState(max(0, left), allowance, taken=taken), terms, contest)
         return Completion(tuple(contest), tuple(purses), terms)
 
     def _rest(
-        self, course: Course, turns: list[Turn], completion: Completion | None, rank: Sequence[int]
-    ) -> list[Turn]:
+        self,
+        course: SharesRun,
+        turns: list[AllocationStep],
+        completion: Completion | None,
+        rank: Sequence[int],
+    ) -> list[AllocationStep]:
         """The turns of what was not bought: completed, or too dear; without completion, why nobody could."""
         data = self.standing.data
         if completion is not None:
@@ -166,24 +172,26 @@ class Method:
             rest = [p for p in data.projects if not p.withdrawn and p.id not in bought]
             rest.sort(key=lambda p: (-self.standing.scores[p.id], rank[self.standing.places[p.id]]))
             found = [self._unbought(course, project, left) for project in rest]
-        return found + [Turn(p.id, "withdrawn", left) for p in data.projects if p.withdrawn]
+        return found + [AllocationStep(p.id, "withdrawn", left) for p in data.projects if p.withdrawn]
 
-    def _unbought(self, course: Course, project: Project, left: Number) -> Turn:
+    def _unbought(self, course: SharesRun, project: Project, left: Number) -> AllocationStep:
         by = course.excluded.get(self.standing.places[project.id])
         if by is None:
-            return Turn(project.id, "unaffordable", left)
-        return Turn(project.id, "excluded", left, by=self.standing.data.projects[by[0]].id, group=by[1])
+            return AllocationStep(project.id, "unaffordable", left)
+        return AllocationStep(
+            project.id, "excluded", left, by=self.standing.data.projects[by[0]].id, group=by[1]
+        )
 
 
-def _completed(turn: Turn) -> Turn:
+def _completed(turn: AllocationStep) -> AllocationStep:
     if turn.outcome == "funded":
-        return Turn(turn.project, "completed", turn.remaining)
+        return AllocationStep(turn.project, "completed", turn.remaining)
     if turn.outcome == "funded_over":
-        return Turn(turn.project, "completed_over", turn.remaining)
+        return AllocationStep(turn.project, "completed_over", turn.remaining)
     return turn
 
 
-def allocate(standing: Standing, *, rising: bool, completed: bool) -> Allocation:
+def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocation:
     """Count by equal shares, and report every tie that mattered."""
     shares = shares_of(standing.data, standing.rule)
     method = Method(standing, shares, rising, completed)
@@ -204,7 +212,7 @@ def allocate(standing: Standing, *, rising: bool, completed: bool) -> Allocation
     )
 
 
-def winners(standing: Standing, *, rising: bool, completed: bool) -> tuple[str, ...]:
+def winners(standing: ScoredRound, *, rising: bool, completed: bool) -> tuple[str, ...]:
     """Only who is funded: nothing is looked at twice for ties. For asking often."""
     method = Method(standing, shares_of(standing.data, standing.rule), rising, completed)
     return method.outcome(method.ranks()).winners

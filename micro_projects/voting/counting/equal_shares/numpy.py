@@ -30,7 +30,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from micro_projects.voting.counting.equal_shares.course import Bought, Bound, Course, Look, Run
+from micro_projects.voting.counting.equal_shares.course import Bought, Bound, Look, Run, SharesRun
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
 from micro_projects.voting.counting.round_data import RoundData
 
@@ -99,8 +99,8 @@ class Shares:
         return self.voters[project]
 
     def run(
-        self, start: Fraction, rank: Sequence[int], lower: Course | None = None, prove: bool = False
-    ) -> Course | None:
+        self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
+    ) -> SharesRun | None:
         """As `Run.go`."""
         voters = {project: self.votes(project) for project in self.electorate.open}
         return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 
-from micro_projects.voting.counting.equal_shares.course import Bought, Bound, Course, Look, Run
+from micro_projects.voting.counting.equal_shares.course import Bought, Bound, Look, Run, SharesRun
 from micro_projects.voting.counting.equal_shares.electorate import Electorate, backed
 from micro_projects.voting.counting.round_data import RoundData
 
@@ -34,8 +34,8 @@ class Shares:
         return sum(self.weights[n] for n in self.backers[project])
 
     def run(
-        self, start: Fraction, rank: Sequence[int], lower: Course | None = None, prove: bool = False
-    ) -> Course | None:
+        self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
+    ) -> SharesRun | None:
         """As `Run.go`."""
         voters = {
             project: sum(self.weights[n] for n in self.backers[project]) for project in self.electorate.open

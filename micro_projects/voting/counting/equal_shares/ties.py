@@ -22,7 +22,7 @@ from typing import Protocol
 from micro_projects.voting.counting.equal_shares.course import Choice
 from micro_projects.voting.counting.equal_shares.levels import Raised
 from micro_projects.voting.counting.equal_shares.trace import Completion
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.tied import ties_that_mattered
 from micro_projects.voting.counting.ties import Tie, TieRule
 
@@ -120,7 +120,7 @@ class Trials:
 
 
 def decided_ties(
-    standing: Standing,
+    standing: ScoredRound,
     outcome: Outcome,
     rank: Sequence[int],
     count: Callable[[Sequence[int]], Outcome],
@@ -151,7 +151,7 @@ def decided_ties(
     return found
 
 
-def completion_ties(standing: Standing, completion: Completion) -> list[Tie]:
+def completion_ties(standing: ScoredRound, completion: Completion) -> list[Tie]:
     """As in a greedy count."""
     found: list[Tie] = []
     at = 0
@@ -162,7 +162,7 @@ def completion_ties(standing: Standing, completion: Completion) -> list[Tie]:
     return found
 
 
-def _completing(standing: Standing, used: Outcome, other: Outcome) -> list[Choice]:
+def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Choice]:
     """A draw with which the completion of `other` funds others. That of the purchases `used` has its own reports."""
     if other.completion is None or set(other.found.course.projects) == set(used.found.course.projects):
         return []
@@ -173,7 +173,7 @@ def _completing(standing: Standing, used: Outcome, other: Outcome) -> list[Choic
     return []
 
 
-def _equals(standing: Standing, kind: TieRule, other: Trial) -> set[int]:
+def _equals(standing: ScoredRound, kind: TieRule, other: Trial) -> set[int]:
     """Among whom the choices were made; the lot's only among equal costs."""
     projects = standing.data.projects
     costs = {projects[choice.first].cost for choice in other.choices}
@@ -181,7 +181,7 @@ def _equals(standing: Standing, kind: TieRule, other: Trial) -> set[int]:
     return {place for place in tied if kind != "lot" or projects[place].cost in costs}
 
 
-def _passed(standing: Standing, trials: Trials, other: Trial, equals: set[int]) -> set[int]:
+def _passed(standing: ScoredRound, trials: Trials, other: Trial, equals: set[int]) -> set[int]:
     """Who else must change places for the outcome of `other`, where it is not enough that `equals` change theirs."""
     winners = frozenset(other.outcome.winners)
     tied = equals | _tied(standing, other.outcome)
@@ -195,7 +195,7 @@ def _passed(standing: Standing, trials: Trials, other: Trial, equals: set[int]) 
     return set() if frozenset(alone.winners) == winners else moved
 
 
-def _tied(standing: Standing, outcome: Outcome) -> set[int]:
+def _tied(standing: ScoredRound, outcome: Outcome) -> set[int]:
     """All who are equal to another on the way to `outcome`: in a purchase, or in score and cost in the completion."""
     found = {place for choice in outcome.found.ties for place in (choice.first, *choice.rest)}
     contest = outcome.completion.contest if outcome.completion else ()
@@ -204,7 +204,12 @@ def _tied(standing: Standing, outcome: Outcome) -> set[int]:
 
 
 def _report(
-    standing: Standing, kind: TieRule, outcome: Outcome, rank: Sequence[int], other: Trial, places: set[int]
+    standing: ScoredRound,
+    kind: TieRule,
+    outcome: Outcome,
+    rank: Sequence[int],
+    other: Trial,
+    places: set[int],
 ) -> Tie:
     """Both orders of `places`, and who of them, or of others whose fate it changes, is funded in either."""
     projects, lot = standing.data.projects, standing.ties.lot

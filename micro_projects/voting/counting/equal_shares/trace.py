@@ -16,7 +16,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from fractions import Fraction
 
-from micro_projects.voting.counting.purse import Purse, Terms
+from micro_projects.voting.counting.purse import BudgetState, Terms
 from micro_projects.voting.counting.round_data import Number, Project
 
 
@@ -51,7 +51,7 @@ class Completion:
     turn i of them, with one more at the end. `terms` as in a greedy count."""
 
     contest: tuple[Project, ...]
-    purses: tuple[Purse, ...]
+    purses: tuple[BudgetState, ...]
     terms: Terms
 
 

@@ -12,7 +12,7 @@ from micro_projects.voting.counting.equal_shares import plain as equal_shares_pl
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
 from micro_projects.voting.counting.equal_shares.engine import MOST_VOTERS, Shares
 from micro_projects.voting.counting.round_data import Ballot
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.why.counterfactuals_money import Rows, Supporters
 
 
@@ -23,7 +23,7 @@ class Backing:
     and is counted with the shares from here.
     """
 
-    def __init__(self, standing: Standing, who: Supporters) -> None:
+    def __init__(self, standing: ScoredRound, who: Supporters) -> None:
         data = standing.data
         blank = ((Ballot(()), data.cast),) if data.cast else ()
         self.standing = replace(standing, data=replace(data, ballots=blank))
@@ -37,7 +37,7 @@ class Backing:
         self._backers = [np.unique(self._kinds[rows]) for rows in supporters]
         self._voters = [int(who.weights[rows].sum()) for rows in supporters]
 
-    def shares(self, standing: Standing) -> Shares:
+    def shares(self, standing: ScoredRound) -> Shares:
         """Of the round with these projects, and the same voters."""
         return _shares(standing, self._weights, self._backers, self._voters)
 
@@ -56,7 +56,7 @@ class Backing:
         return _shares(self.standing, weights, backers, voters)
 
 
-def _shares(standing: Standing, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
+def _shares(standing: ScoredRound, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
     electorate = Electorate.of(standing.data, standing.rule)
     if electorate.voters > MOST_VOTERS:
         listed = tuple(tuple(kinds.tolist()) for kinds in backers)

@@ -17,9 +17,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from math import ceil
 
-from micro_projects.voting.counting.purse import Purse, Terms, spend
+from micro_projects.voting.counting.purse import BudgetState, Terms, spend
 from micro_projects.voting.counting.round_data import Number, Project, RoundData
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.ties import Key
 
 
@@ -29,7 +29,7 @@ class Others:
 
     terms: Terms
     keys: list[Key]
-    purses: list[Purse]
+    purses: list[BudgetState]
 
     def funds(self, project: Project, place: int, cost: Number) -> bool:
         """Whether `project` is funded at `cost` when `place` others come before it."""
@@ -55,10 +55,10 @@ class WhatIf:
 
     def __init__(
         self,
-        standing: Standing,
+        standing: ScoredRound,
         terms: Terms,
         contest: Sequence[Project],
-        purses: Sequence[Purse],
+        purses: Sequence[BudgetState],
         least: Number | None = None,
         *,
         choosing: bool = False,

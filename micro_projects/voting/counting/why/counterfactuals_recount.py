@@ -22,10 +22,10 @@ from math import ceil
 from micro_projects.voting.counting.equal_shares.engine import Shares
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
-from micro_projects.voting.counting.purse import Purse, Terms, spend
+from micro_projects.voting.counting.purse import BudgetState, Terms, spend
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.rules import Count
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.ties import Ties
 from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals import WhatIf
@@ -102,14 +102,14 @@ class SharesCount:
     def _what_if(self, completion: Completion) -> WhatIf:
         return WhatIf(self.standing, completion.terms, completion.contest, completion.purses, choosing=True)
 
-    def _completed(self, standing: Standing, purchases: tuple[Purchase, ...]) -> WhatIf:
+    def _completed(self, standing: ScoredRound, purchases: tuple[Purchase, ...]) -> WhatIf:
         """The completion after these purchases."""
         bought = {purchase.project for purchase in purchases}
         terms = Terms(False, standing.rule.groups())
         budget = standing.data.budget
         left = budget - sum(purchase.cost for purchase in purchases)
         taken = {group: name for name in bought for group in terms.groups.get(name, ())}
-        purse = Purse(max(0, left), standing.rule.overshoot * budget if left >= 0 else 0, taken=taken)
+        purse = BudgetState(max(0, left), standing.rule.overshoot * budget if left >= 0 else 0, taken=taken)
         contest = tuple(project for project in standing.ranked() if project.id not in bought)
         _, purses = spend(purse, terms, contest)
         return self._what_if(Completion(contest, tuple(purses), terms))
@@ -135,7 +135,7 @@ class SharesCount:
         )
         return self._again(standing, self._backing.also_chosen(project.id, rows, times), project, voters)
 
-    def _again(self, standing: Standing, shares: Shares, project: Project, more: int = 0) -> Recount:
+    def _again(self, standing: ScoredRound, shares: Shares, project: Project, more: int = 0) -> Recount:
         self._between()
         ties = standing.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # it loses a lot nobody drew
@@ -153,7 +153,7 @@ class SharesCount:
         return Recount(method.funds(project, ended.bought), start, _over(standing, ended.beyond, project))
 
 
-def _over(standing: Standing, beyond: Sequence[int] | None, project: Project) -> Number:
+def _over(standing: ScoredRound, beyond: Sequence[int] | None, project: Project) -> Number:
     if beyond is None or standing.places[project.id] not in beyond:
         return 0
     budget = standing.data.budget

@@ -23,7 +23,7 @@ from numpy.typing import NDArray
 
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money, Rows
 
 
@@ -38,7 +38,7 @@ class More:
 class SharesWhatIf:
     """Asks the run without a project when it would have been bought."""
 
-    def __init__(self, standing: Standing, money: Money, purchases: tuple[Purchase, ...]) -> None:
+    def __init__(self, standing: ScoredRound, money: Money, purchases: tuple[Purchase, ...]) -> None:
         self._standing, self._money, self._purchases = standing, money, purchases
         self._step = standing.data.step
         self._groups = standing.rule.groups()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from micro_projects.voting.counting.purse import Turn
+from micro_projects.voting.counting.purse import AllocationStep
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.why.counterfactuals import WhatIf
@@ -44,7 +44,7 @@ def explain_greedy(counted: Count) -> dict[str, Explanation]:
     return found
 
 
-def outset(counted: Count, project: Project, turn: Turn, place: int) -> Explanation:
+def outset(counted: Count, project: Project, turn: AllocationStep, place: int) -> Explanation:
     """What every project's explanation has, funded or not, under whatever rule."""
     decided = [tie for tie in counted.ties if project.id in tie.order]
     budget = counted.data.budget
@@ -69,7 +69,7 @@ def outset(counted: Count, project: Project, turn: Turn, place: int) -> Explanat
     )
 
 
-def with_turn(plain: Explanation, turn: Turn) -> Explanation:
+def with_turn(plain: Explanation, turn: AllocationStep) -> Explanation:
     """Add what happened at its turn: the money, what was lacking, who stood in its way."""
     if turn.outcome == "below_threshold" and plain.threshold is not None:
         return replace(plain, missed_by=plain.threshold - plain.score)

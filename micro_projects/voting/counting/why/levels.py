@@ -26,7 +26,7 @@ from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.numpy import Shares
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
-from micro_projects.voting.counting.standing import Standing
+from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.why.backing import Backing
 from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money, Supporters
 from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhatIf
@@ -147,7 +147,7 @@ class Levels:
         buys = self._all.at(raises) or Buys()
         return buys.first(buys.projects.index(place)) if place in buys.projects else buys
 
-    def _starts(self, standing: Standing) -> Starts:
+    def _starts(self, standing: ScoredRound) -> Starts:
         return Starts(Method(standing, self._backing.shares(standing), rising=True, completed=False))
 
     def _may_buy(self, known: Known, project: Project, more: int) -> bool:
@@ -319,7 +319,7 @@ class Kept:
         return known is not None
 
 
-def changed(old: Standing, project: Project, instead: Project) -> Standing:
+def changed(old: ScoredRound, project: Project, instead: Project) -> ScoredRound:
     """The standing round with one line of its list changed."""
     projects = tuple(instead if other.id == project.id else other for other in old.data.projects)
     return replace(old, data=replace(old.data, projects=projects))

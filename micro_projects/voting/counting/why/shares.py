@@ -10,7 +10,7 @@ from math import ceil, floor
 from micro_projects.compat.keywords import renamed
 from micro_projects.voting.counting.equal_shares.flows import flows
 from micro_projects.voting.counting.equal_shares.trace import Flow, Trace
-from micro_projects.voting.counting.purse import Turn
+from micro_projects.voting.counting.purse import AllocationStep
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.why.counterfactuals_money import Money, Supporters
@@ -55,7 +55,7 @@ def explain_shares(
     return found
 
 
-def _with_turn(plain: Explanation, turn: Turn) -> Explanation:
+def _with_turn(plain: Explanation, turn: AllocationStep) -> Explanation:
     """What the completion, the reserve or its group had to do with it."""
     plain = with_turn(plain, turn)
     over = plain.cost - turn.remaining if turn.outcome in OVER else None
@@ -72,7 +72,7 @@ class _Told:
         self.rounds = {purchase.project: t for t, purchase in enumerate(trace.purchases)}
         self.groups = counted.rule.groups()
 
-    def shares(self, project: Project, turn: Turn) -> Shares:
+    def shares(self, project: Project, turn: AllocationStep) -> Shares:
         """How `project` fared."""
         trace, flow = self.trace, self.flows[project.id]
         plain = Shares(
