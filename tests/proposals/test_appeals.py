@@ -109,4 +109,4 @@ def test_who_is_called_late_after_an_outage_has_it_named(story: Story, down: tim
     visits = Visits(story.app, story.clock)
     said = visits.sees("", f"/disclosures/QH/{entry.index}")
     assert "由街道专员办结，尚未办结" in said
-    assert (f"系统从{moment(until - down / 2)}到{moment(until + down / 2)}打不开" in said) is named
+    assert (f"系统从{moment(until - down / 2)}到{moment(until + down / 2)}无法访问" in said) is named

@@ -128,14 +128,14 @@ def test_in_a_browser_the_code_never_leaves_the_device(
     )
     page.goto(f"{live_server}/rounds/{story.round.code}/find")
     page.get_by_label("回执码").fill(second.code.replace("-", " ").lower())
-    page.get_by_role("button", name="查找").click()
+    page.get_by_role("button", name="搜索").click()
     page.get_by_text("找到了").wait_for()
     assert page.locator("[data-found] li").all_inner_texts() == ["夜间照明", "健身角"]
     page.get_by_label("回执码").fill(worded.code)
-    page.get_by_role("button", name="查找").click()
+    page.get_by_role("button", name="搜索").click()
     page.get_by_text("公布的记录里没有").wait_for()
     page.get_by_label("自定义校验词").fill("荔枝树")
-    page.get_by_role("button", name="查找").click()
+    page.get_by_role("button", name="搜索").click()
     page.get_by_text("找到了").wait_for()
     assert not any(line.startswith("POST") for line in sent)
     assert not any(second.code[:5].lower() in line.lower() for line in sent)
@@ -155,7 +155,7 @@ def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
 
     def found() -> str:
         page.evaluate("document.querySelector('[data-found]').replaceChildren()")
-        page.get_by_role("button", name="查找").click()
+        page.get_by_role("button", name="搜索").click()
         return str(page.locator("[data-found] > *").inner_text())
 
     assert "找到了" in found()

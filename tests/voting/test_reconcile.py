@@ -226,7 +226,7 @@ def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains:
     assert known.due_at >= voting.clock.now() + timedelta(days=3)
     assert len(disclosed(voting, "round.difference")) == 2
     said = select(LogEntry.sentence).where(LogEntry.kind == "round.difference").order_by(LogEntry.index)
-    assert ["打不开" in one for one in db.session.scalars(said)] == [False, True]
+    assert ["无法访问" in one for one in db.session.scalars(said)] == [False, True]
     assert disclosed(voting, "round.overdue") == []
     if explains:
         explain(voting, paper="一张没有投进票箱。")

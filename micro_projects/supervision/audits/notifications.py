@@ -16,7 +16,7 @@ from micro_projects.web.i18n.messages import build_message
 
 OPENED = N_("审计%(code)s已开始，到%(ends)s为止；范围和要回答的问题见公开页。")
 HEAR = N_("审计%(code)s的报告草稿征求您的意见，请在%(until)s前书面答复；意见全文随报告公开。")
-LONGER = N_("系统曾经打不开，对审计%(code)s的报告草稿提意见的期限顺延到%(until)s。")
+LONGER = N_("系统曾经无法访问，对审计%(code)s的报告草稿提意见的期限顺延到%(until)s。")
 RESUMED = N_("审计%(code)s收回了报告草稿，继续审计；现在不用答复，有了新的草稿会再征求意见。")
 ENDED = N_("审计%(code)s终止了，不出报告。")
 REPORTED = N_("审计%(code)s的报告已经公开。")

@@ -44,7 +44,9 @@ NONE_VALID = N_("%(round)s收到的%(voted)d张选票没有一张有效，无票
 DIFFERS = N_(
     "%(round)s核对票数有差异：少%(short)d张，多%(over)d张。社区须在%(until)s前书面说明，之后才能开票。"
 )
-LONGER = N_("系统曾打不开，%(round)s票数的差异（少%(short)d张，多%(over)d张）书面说明的期限顺延到%(until)s。")
+LONGER = N_(
+    "系统曾无法访问，%(round)s票数的差异（少%(short)d张，多%(over)d张）书面说明的期限顺延到%(until)s。"
+)
 EXPLAINED = N_("%(round)s票数的差异（少%(short)d张，多%(over)d张）已书面说明。")
 OVERDUE = {
     "entering": N_("逾期公开：%(round)s的纸质选票应在%(until)s前录完，尚未录完，由社区工作人员办理。"),

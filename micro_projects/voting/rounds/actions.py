@@ -44,7 +44,7 @@ EXTENDED = N_(
     "%(round)s到截止时有%(voted)d人投票，不到名册%(roll)d人的规定比例，延长一次，到%(closes)s截止。"
 )
 EXTENDED_FOR_NONE = N_("%(round)s到截止时没有人投票，延长一次，到%(closes)s截止。")
-MADE_UP = N_("%(round)s投票期间系统曾打不开，补足耽误的天数，到%(closes)s截止。")
+MADE_UP = N_("%(round)s投票期间系统曾无法访问，补足耽误的天数，到%(closes)s截止。")
 CLOSED = N_("%(round)s投票截止：名册%(roll)d人，%(voted)d人投票。选票和名册登记的指纹已在开启之前公布。")
 FEW = 500
 """Ballots that an act hashes and deletes beside all else that it does."""

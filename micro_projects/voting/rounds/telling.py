@@ -37,7 +37,7 @@ VOIDED_AGAIN = N_(
     "%(place)s第%(number)d轮居民投票已经作废，这一轮的选票都不算数。重新投票开始时会另行通知；投过的，到时也请再投一次。"
 )
 NOT_REPEATED = N_("%(place)s第%(number)d轮居民投票作废以后，这一轮的项目不再重新投票。原因已经公开。")
-LONGER = N_("系统曾经打不开，%(place)s的居民投票延长到%(closes)s截止；还没有投票的，请来投票。")
+LONGER = N_("系统曾经无法访问，%(place)s的居民投票延长到%(closes)s截止；还没有投票的，请来投票。")
 VOTERS = "round.need_not_vote"
 """Who is left out: whoever voted, or cannot."""
 A_DAY = timedelta(days=1)

@@ -29,7 +29,7 @@ NAV = [
     {"label": "投票", "url": "/rounds", "current": False},
     {"label": "项目", "url": "/projects", "current": False},
     {"label": "公示", "url": "/notices", "current": False},
-    {"label": "查找", "url": "/search", "current": False},
+    {"label": "搜索", "url": "/search", "current": False},
 ]
 
 

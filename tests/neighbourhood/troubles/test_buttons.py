@@ -73,7 +73,7 @@ def test_the_place_pressed_on_the_map_and_the_photo_are_sent(visits: Visits) -> 
     marked = visits.browser("resident05").post(press, data={**page.form("/new").values, **typed})
     page = Page(marked.request.url, marked.status_code, marked.text)
     assert "不用再选" in page.text
-    assert "收到了" in visits.presses("resident05", page, "/new").text
+    assert "感谢您的反映" in visits.presses("resident05", page, "/new").text
     assert newest().lon is not None
     assert queries.turns(newest().id)[0].file_id is not None
 
@@ -89,7 +89,7 @@ def test_photos_that_come_with_a_press_on_the_map_are_counted(visits: Visits) ->
     assert [answer.status_code for answer in answers] == [200] * PER_ADDRESS + [429]
     assert "灯坏了" in answers[-1].text
     assert "不用再选" not in answers[-1].text
-    assert "收到了" in visits.presses("", page, "/new", text="灯坏了").text
+    assert "感谢您的反映" in visits.presses("", page, "/new", text="灯坏了").text
 
 
 def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
@@ -147,7 +147,7 @@ def test_who_answered_gets_no_letter_that_asks_whether_it_is_solved(
 def test_a_position_outside_the_community_is_taken_off_the_form(visits: Visits) -> None:
     page = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", 422, text="灯坏了", lon="1", lat="1")
     assert "不在本社区" in page.text
-    assert "收到了" in visits.presses("resident05", page, "/new", grid="FT-LH-G2").text
+    assert "感谢您的反映" in visits.presses("resident05", page, "/new", grid="FT-LH-G2").text
     assert (newest().lon, newest().about_title) == (None, "路灯不亮（第2网格）")
 
 
@@ -156,7 +156,7 @@ def test_a_press_beside_the_grids_is_told_and_not_kept(visits: Visits) -> None:
     marked = visits.browser("resident05").post("/c/FT-LH/matters/new?map=1", data=beside)
     page = Page(marked.request.url, marked.status_code, marked.text)
     assert "不在本社区" in page.text
-    assert "收到了" in visits.presses("resident05", page, "/new").text
+    assert "感谢您的反映" in visits.presses("resident05", page, "/new").text
 
 
 def test_who_has_to_go_there_sees_the_position_and_neighbours_do_not(visits: Visits) -> None:

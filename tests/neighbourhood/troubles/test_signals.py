@@ -69,7 +69,7 @@ def test_the_clock_brings_neighbours_whom_a_signal_left_behind(here: Neighbourho
 def test_a_neighbour_joins_a_signal_with_one_press(here: Neighbourhood, visits: Visits) -> None:
     here.trouble("井盖缺失")
     signal = raised(here)
-    assert "收到了" in visits.presses("resident20", f"/matters/{signal.code}", "/also").text
+    assert "感谢您的反映" in visits.presses("resident20", f"/matters/{signal.code}", "/also").text
     is_asked(here, visits, here.read(signal), "resident20")
 
 

@@ -11,7 +11,7 @@ from micro_projects.supervision.audits.acts import talking as talking_acts
 WORDS = talking_acts.WORDS | {
     "audit.end": N_("终止审计"),
     "audit.extend": N_("延长审计"),
-    "audit.extend_hearing": N_("系统曾打不开，顺延期限"),
+    "audit.extend_hearing": N_("系统曾无法访问，顺延期限"),
     "audit.follow_up": N_("后续检查"),
     "audit.hear": N_("报告草稿征求意见"),
     "audit.open": N_("开始审计"),
@@ -232,7 +232,7 @@ WORDS = talking_acts.WORDS | {
     "proposal.draft": N_("起草提案"),
     "proposal.edit": N_("修改草稿"),
     "proposal.expire": N_("逾期没有新版本，失效"),
-    "proposal.extend": N_("系统曾打不开，顺延期限"),
+    "proposal.extend": N_("系统曾无法访问，顺延期限"),
     "proposal.fail_seconding": N_("附议不足"),
     "proposal.lapse": N_("提案终止"),
     "proposal.merge": N_("合并提案"),
