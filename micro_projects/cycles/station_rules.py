@@ -26,6 +26,7 @@ WORDS = {
     "screening": N_("提案征集已经结束，正在核对附议、做初审；每件提案的去向和理由都会公示。"),
     "shown": N_("每件提案的去向和理由正在公示，有不同意见可以提异议。"),
     "letter_box": N_("公示期已满，正在核对意见箱；核对完进入下一步。"),
+    "box_checked": N_("公示期已满，意见箱已经核对；公示生效后进入下一步。"),
     "notice_owed": N_("系统曾经无法访问，公示期还要顺延；顺延以后还可以提异议。"),
     "held": N_("有异议还没有答复，答复以前不会进入下一步。"),
     "deliberating": N_("居民、街道专员和议事会正在商量：这件事该不该办、怎么办、要花多少钱。"),
@@ -38,6 +39,7 @@ WORDS = {
     "resolving": N_("先办哪几件，正在由居民议事会逐项表决；表决结果会公示。"),
     "vote_owed": N_("系统曾经无法访问，投票时间还要顺延；顺延以后还可以投票。"),
     "counting": N_("投票已经截止，正在计票，等议事会确认。"),
+    "counted": N_("计票已经完成，结果可以查看；议事会确认以后才生效。"),
     "decided": N_("投票结果正在公示，有不同意见可以提异议。"),
     "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员全程监督。"),
     "ended": N_("本年度的提案和项目都办完了，账也结清了。"),
@@ -71,6 +73,8 @@ class Posted:
     """Of its cycle; C1 alone tells it."""
     days_owed: bool = False
     """Its end has come, but an outage is about to move it."""
+    box_checked: bool = False
+    """A worker has checked the letter box for objections."""
 
     @property
     def passed(self) -> bool:
@@ -97,6 +101,8 @@ class Vote:
     since: datetime | None = None
     """When it came to stand as it does: a D3 before that is of a void round."""
     days_owed: bool = False
+    counted: bool = False
+    """Its result is public and awaits adoption."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,6 +174,8 @@ def _of_round(result: Posted, vote: Vote | None) -> bool:
 def _voting(vote: Vote, now: datetime) -> Standing:
     if vote.by_council:
         return Standing(RESOLVE, "resolving")
+    if vote.counted:
+        return Standing(RESOLVE, "counted")
     if now < vote.opens_at:
         return Standing(RESOLVE, "frozen", vote.opens_at)
     if not vote.begun:
@@ -186,16 +194,16 @@ def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing
     if notice.held(now):
         return Standing(station, "held")
     if notice.ends_at is not None and notice.ends_at <= now:
-        return Standing(station, "notice_owed" if notice.days_owed else "letter_box")
+        if notice.days_owed:
+            return Standing(station, "notice_owed")
+        return Standing(station, "box_checked" if notice.box_checked else "letter_box")
     return Standing(station, words, notice.ends_at)
 
 
 def _proposing(window: Window, pack: Posted | None, now: datetime) -> Standing:
     starts, ends = window
     if pack is not None and not pack.passed:
-        if pack.held(now):
-            return Standing(BEFORE, "held")
-        return Standing(BEFORE, "pack", pack.ends_at if pack.ends_at and now < pack.ends_at else None)
+        return _behind(pack, BEFORE, "pack", now)
     if now < starts:
         return Standing(BEFORE, "soon", starts)
     if ends is None or now < ends:

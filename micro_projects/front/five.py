@@ -34,13 +34,13 @@ def desks(
 ) -> list[Desk]:
     """All that have a page; `running` notices are open to objections.
 
-    Until the cycle has proposals, and is `decided`, the `earlier` ones that are still open stand in for it.
+    Until the cycle has proposals, the `earlier` ones that are still open and not `decided` stand in for it.
     """
     talks, deciding = cycle, _deciding(at_hand.proposals)
     for one in earlier:
         if not deciding and one.id not in decided and (deciding := _deciding(by_state(one.id))):
             talks = one
-    builds = next((one for one in (cycle, *earlier) if one and one.id in decided), cycle)
+    builds = at_hand.running_year or at_hand.project_year or (cycle.year if cycle else 0)
     every = (
         Desk(
             _("议事决策"),
@@ -51,10 +51,8 @@ def desks(
         ),
         Desk(
             _("服务执行"),
-            ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects)
-            if at_hand.projects
-            else _("现在没有在办的，看办过的"),
-            link("projects.projects", place=place.code, year=builds.year) if builds else "",
+            _describe_projects(at_hand),
+            link("projects.projects", place=place.code, year=builds) if builds else "",
         ),
         Desk(
             _("评议监督"),
@@ -77,6 +75,12 @@ def desks(
         ),
     )
     return [desk for desk in every if desk.url]
+
+
+def _describe_projects(at_hand: AtHand) -> str:
+    if at_hand.projects:
+        return str(ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects))
+    return str(_("现在没有在办的，看办过的") if at_hand.project_year else _("还没有项目"))
 
 
 def _deciding(counts: Mapping[str, int]) -> int:

@@ -97,6 +97,7 @@ def _vote(one: Round, now: datetime) -> Vote:
         by_council=one.resolve_by == "council",
         since=one.state_since,
         days_owed=seems_closed(one, now),
+        counted=one.state == "counted",
     )
 
 
@@ -208,6 +209,7 @@ def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSess
         "notice": link("notices.notice", code=notice.code) if notice else "",
         "ballot": link("voting.vote", code=now_at.round.code) if now_at.round else "",
         "vote": link("voting.round", code=now_at.round.code) if now_at.round else "",
+        "result": link("voting.result", code=now_at.round.code) if now_at.round else "",
     }
 
 

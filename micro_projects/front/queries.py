@@ -24,6 +24,7 @@ from sqlalchemy.orm import contains_eager
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.station_rules import Posted, Window
 from micro_projects.db.expressions import starts_with
@@ -120,7 +121,7 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
     """The notices that gate these cycles, and the `RUNNING` below `path` that end next: one statement, oldest first."""
     found: dict[int, Shown] = {}
     for n, outage, *counted in db.session.execute(*_notices(cycle_ids, path, now)):
-        posted = Posted(n.kind, n.posted_at, n.ends_at, *counted)
+        posted = Posted(n.kind, n.posted_at, n.ends_at, *counted, box_checked=n.letter_box_at is not None)
         if outage and not posted.passed and seems_over_after(n, [outage], now):
             found[n.id] = Shown(n, replace(posted, days_owed=True))
         found.setdefault(n.id, Shown(n, posted))
@@ -201,6 +202,7 @@ def _met(path: str, *counting: ColumnElement[bool]) -> Select[CouncilSession, Ro
     )
 
 
+@unpacks_until("matters")
 class AtHand(NamedTuple):
     """What a community has at hand."""
 
@@ -211,12 +213,17 @@ class AtHand(NamedTuple):
     """Not ended, of any year."""
     matters: int
     """Not answered yet, or the answer not confirmed."""
+    running_year: int = 0
+    """The newest year with a project under way; 0 if there is none."""
+    project_year: int = 0
+    """The newest year with any project; 0 if there is none."""
 
 
 def at_hand(cycle_id: int, place_id: int) -> AtHand:
     """All of it: one statement."""
     found = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
-    others = [found.pop(f".{what}", 0) for what in ("roll", "projects", "matters")]
+    names = ("roll", "projects", "matters", "running_year", "project_year")
+    others = [found.pop(f".{name}", 0) or 0 for name in names]
     return AtHand(found, *others)
 
 
@@ -230,11 +237,20 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
         SubjectRow, SubjectRow.id == Project.id
     )
     matters = select(literal(".matters"), func.count(Matter.id)).join(SubjectRow, SubjectRow.id == Matter.id)
+    running = Project.state.not_in(PROJECT.finals)
+
+    def select_year(name: str) -> Select[str, int]:
+        query = select(literal(name), func.max(Cycle.year)).select_from(SubjectRow)
+        query = query.join(Project, Project.id == SubjectRow.id).join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        return query.where(here, SubjectRow.kind == Project.KIND)
+
     return union_all(
         select_counts(cycle_id),
         roll,
-        projects.where(here, SubjectRow.kind == Project.KIND, Project.state.not_in(PROJECT.finals)),
+        projects.where(here, SubjectRow.kind == Project.KIND, running),
         matters.where(here, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
+        select_year(".running_year").where(running),
+        select_year(".project_year"),
     )
 
 

@@ -105,6 +105,7 @@ RESOLVING = Offer(
     N_("查看议事会表决哪些项目"), N_("这一轮由居民议事会逐项表决，居民不再投票。"), "vote", N_("查看这些项目")
 )
 RESULT = Offer(N_("查看投票情况"), N_("投票已经截止；结果由议事会确认后公示。"), "vote", N_("看这一轮投票"))
+COUNTED = Offer(N_("查看计票结果"), N_("结果由议事会确认后公示。"), "result", N_("查看计票结果"))
 PROJECTS = Offer(
     N_("查看项目进展"), N_("进度、付款、验收都在项目页上，发现问题可以反映。"), "projects", N_("查看项目")
 )
@@ -142,8 +143,10 @@ _VOTING = {
     "resolving": (RESOLVING,),
     "vote_owed": (BALLOT,),
     "counting": (RESULT,),
+    "counted": (COUNTED,),
 }
 _STARTING = {"pack": (READ_RULES,), "held": (READ_RULES,)}
+_NOTICE_OVER = ("letter_box", "box_checked", "notice_owed")
 
 
 def offers(who: Visitor, standing: Standing | None, pages: Collection[str]) -> list[Offer]:
@@ -174,6 +177,8 @@ def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
         return [*found, AT_COUNTER]
     if standing.why == "screening":
         return [*found, SECOND]
+    if standing.at == BEFORE and standing.why in _NOTICE_OVER:
+        return [*found, READ_RULES]
     may_vote = standing.why == "voting" and who.on_roll
     return [
         *found,

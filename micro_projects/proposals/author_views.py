@@ -17,7 +17,7 @@ from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.photos import queries as photo_queries
-from micro_projects.proposals.proposal import actions, page_queries, queries, rules
+from micro_projects.proposals.proposal import actions, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker, require_author
@@ -363,7 +363,13 @@ def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     return render_template(
-        "proposals/appeal.html", form=form, sheet=sheet, p=sheet.proposal, extra=list(extra), **WORDS
+        "proposals/appeal.html",
+        form=form,
+        sheet=sheet,
+        p=sheet.proposal,
+        days_owed=showing.is_appeal_extended(sheet, now()),
+        extra=list(extra),
+        **WORDS,
     )
 
 

@@ -18,6 +18,7 @@ from micro_projects.voting.paper import specimen as printing
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import pages, queries, rules, void_queries
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
@@ -72,6 +73,7 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         pages=pages,
         at=now(),
         closes=get_closing_time(round_, now()),
+        owed=seems_closed(round_, now()),
         crumbs=pages.breadcrumbs(round_),
         lines=lines,
         map=ballot_map.on_page(lines),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 
@@ -58,7 +59,7 @@ OPEN = Vote(False, day(95), day(105))
         ("moved", [], None, 20, BEFORE, "moved"),
         ("dropped", [], None, 20, BEFORE, "dropped"),
         ("open", [notice("C1", 0)], None, 3, BEFORE, "pack"),
-        ("open", [notice("C1", 0)], None, 20, BEFORE, "pack"),
+        ("open", [notice("C1", 0)], None, 20, BEFORE, "letter_box"),
         ("open", [notice("C1", 0, objections=1)], None, 20, BEFORE, "held"),
         ("open", [PACK], None, 9, BEFORE, "soon"),
         ("open", [PACK], None, 10, PROPOSE, "proposing"),
@@ -66,6 +67,7 @@ OPEN = Vote(False, day(95), day(105))
         ("open", [PACK], None, 100, PROPOSE, "screening"),
         ("open", [PACK, notice("D1", 45)], None, 46, D1, "shown"),
         ("open", [PACK, notice("D1", 45)], None, 52, D1, "letter_box"),
+        ("open", [PACK, replace(notice("D1", 45), box_checked=True)], None, 52, D1, "box_checked"),
         ("open", [PACK, notice("D1", 45, objections=1)], None, 46, D1, "shown"),
         ("open", [PACK, notice("D1", 45, objections=1)], None, 60, D1, "held"),
         ("open", [PACK, PASSED_1], None, 53, DELIBERATE, "deliberating"),
@@ -75,6 +77,7 @@ OPEN = Vote(False, day(95), day(105))
         ("open", [PACK, PASSED_1, PASSED_2], OPEN, 94, RESOLVE, "frozen"),
         ("open", [PACK, PASSED_1, PASSED_2], OPEN, 95, RESOLVE, "voting"),
         ("open", [PACK, PASSED_1, PASSED_2], OPEN, 105, RESOLVE, "counting"),
+        ("open", [PACK, PASSED_1, PASSED_2], replace(OPEN, counted=True), 106, RESOLVE, "counted"),
         (
             "open",
             [PACK, PASSED_1, PASSED_2, notice("D3", 110)],

@@ -21,6 +21,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions
 from micro_projects.server.scheduler import tick
+from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -81,6 +82,10 @@ def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, los
         visits = Visits(story.app, story.clock)
         page = visits.sees("resident01", f"/proposals/{proposal.code}")
         assert ("去申诉" in page, "期限还要顺延" in page) == (True, True)
+        form = visits.sees("resident01", f"/proposals/{proposal.code}/appeal")
+        assert ("期限还要顺延" in form, last_minute(ended) in form) == (True, False)
+        entering = visits.sees("worker1", f"/notices/{notice.code}/enter")
+        assert ("公示期还要顺延" in entering, last_minute(ended) in entering) == (True, False)
         with pytest.raises(Refused, match="days_owed"), begin_write() as now:
             actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
         outages.look(served=True)

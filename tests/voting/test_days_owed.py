@@ -12,6 +12,7 @@ from makers import outages
 from makers.visits import Visits
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.rounds import keys, queries
+from micro_projects.web.formatting import last_minute
 from support import papers, voids
 from support.client import Client
 from support.statements import counted
@@ -74,6 +75,10 @@ def test_nor_does_the_cycles_station_the_list_of_booths_or_the_printing_of_lette
     for at in ("/", "/c/FT-LH", letters, f"/rounds/{voting.round.code}/booths"):
         page = client.get(at).text
         assert ("投票时间还要顺延" in page, "已经截止" in page) == (True, False)
+    for page in ("", "/result", "/paper/hand-in"):
+        answer = client.get(f"/rounds/{voting.round.code}{page}")
+        assert answer.status_code == 200
+        assert f"到{last_minute(voting.round.closes_at)}截止" not in answer.text, page
     said = client.post(f"{letters}/one", data={"entry": public_code(voting, "resident03")}).text
     assert (OWED in said, "已经截止" in said) == (True, False)
 

@@ -309,3 +309,18 @@ def test_grounds_for_voiding_fit_who_resolves(
     assert {f'value="{one}"' in page for one in ("roll", "channel", "secrecy", "difference", "key")} == {
         offered
     }
+
+
+def test_a_public_result_is_not_described_as_being_counted(voting: Story, client) -> None:
+    for number in range(1, 18):
+        voting.cast(f"resident{number:02d}", voting.codes[0])
+    assert voting.close().state == "counted"
+    assert said_on(client, "正在计票") == []
+    assert said_on(client, "计票已经完成") == list(FRONT)
+    assert said_on(client, f"/rounds/{voting.round.code}/result") == list(FRONT)
+
+
+def test_a_community_without_projects_offers_no_finished_ones(voting: Story, client) -> None:
+    page = client.get("/c/FT-LH").text
+    assert "看办过的" not in page
+    assert "还没有项目" in page

@@ -117,7 +117,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     photo = queries.photo(review.kind, review.said_id) if sees else None
     appeals = author and review.state == "hidden"
     days_owed = (
-        appeals
+        review.state == "hidden"
         and at >= review.due_at
         and making_up.is_owed(review.state_since, cycles.pack_of(review.place_id).appeal_days, at)
     )

@@ -16,6 +16,27 @@ NOTICE_RUNNING = Refusal(
     N_("公示还在进行，不能进入下一步。"),
     N_("公示到%(ends)s为止；期满并核对意见箱后，系统会自动进入下一步。"),
 )
+# These share the code above: for an API client they all mean "not released yet".
+AWAITS_LETTER_BOX = Refusal(
+    "notice_running",
+    N_("公示期已满，还没有生效，不能进入下一步。"),
+    N_("意见箱核对以后，最早%(earliest)s生效；一直没有核对的，%(gate)s生效。有异议的，要先答复。"),
+)
+AWAITS_RELEASE = Refusal(
+    "notice_running",
+    N_("公示期已满，还没有生效，不能进入下一步。"),
+    N_("没有未答复的异议，公示在%(gate)s自动生效；请在那以后再办。"),
+)
+RELEASE_DUE = Refusal(
+    "notice_running",
+    N_("公示期已满，还没有生效，不能进入下一步。"),
+    N_("生效时间已到，系统还没有处理。请过一会儿再试；一直这样的，请告诉管理员。"),
+)
+AWAITS_EXTENSION = Refusal(
+    "notice_running",
+    N_("公示期还要顺延，不能进入下一步。"),
+    N_("系统会自动顺延并公布新的截止时间。"),
+)
 HELD = Refusal(
     "held",
     N_("有%(open)d件异议还没有答复，这件事暂缓办理。"),

@@ -30,7 +30,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence
@@ -247,7 +247,8 @@ def require_over(notice: Notice, subject: Subject, now: datetime) -> None:
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
     )
-    require(gate is not None and gate <= now, rules.NOTICE_RUNNING, ends=notice.ends_at)
+    if gate is None or now < gate:
+        raise _explain_wait(notice, now)
     held = queries.open_objections(subject.id, notice.kind)
     require(held == 0, rules.HELD, open=held)
     require(not queries.upheld(notice.id, subject.id), rules.UPHELD)
@@ -261,8 +262,24 @@ def require_gate(subject: Subject, kind: str, now: datetime) -> Notice:
     notice, listed = row
     require_over(notice, subject, now)
     require(listed.gated, rules.UPHELD)
-    require(listed.released_at is not None, rules.NOTICE_RUNNING, ends=notice.ends_at)
+    if listed.released_at is None:
+        raise _explain_wait(notice, now)
     return notice
+
+
+def _explain_wait(notice: Notice, now: datetime) -> Refused:
+    """Build the error for a notice that is not released yet, naming what it waits for."""
+    checked = notice.letter_box_at is not None
+    gate = rules.gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, checked)
+    if gate is None or notice.ends_at is None or now < notice.ends_at:
+        return Refused(rules.NOTICE_RUNNING, ends=notice.ends_at)
+    if extension_queries.gains_days(notice, now) or extension_queries.runs_again(notice, now):
+        return Refused(rules.AWAITS_EXTENSION)
+    if gate <= now:
+        return Refused(rules.RELEASE_DUE)
+    if checked:
+        return Refused(rules.AWAITS_RELEASE, gate=gate)
+    return Refused(rules.AWAITS_LETTER_BOX, earliest=notice.gate_confirmed_at, gate=gate)
 
 
 def _disclose(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:

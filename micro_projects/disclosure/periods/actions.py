@@ -5,7 +5,6 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.cycles import queries as cycles
@@ -78,7 +77,7 @@ def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
 def posted(by: Actor, notice: Notice, now: datetime) -> None:
     """The sheet is hung for the first time: after the first working day, the period runs in full from here."""
     calendar, days = _measure(notice)
-    late = now >= calendar_rules.add_working_days(notice.posted_at, 1, calendar)
+    late = now >= rules.posting_deadline(notice.posted_at, calendar)
     if notice.ends_at is None or not late or all(s.released_at for s in notices.subjects(notice.id)):
         return
     fresh = rules.from_posting(now, days, calendar)

@@ -101,6 +101,11 @@ def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
     return _until(calendar_rules.add_working_days(_within(ends_at), days, calendar), calendar)
 
 
+def posting_deadline(published_at: datetime, calendar: Calendar) -> datetime:
+    """The paper notice is on time if it is posted before the first working day after publication ends."""
+    return calendar_rules.add_working_days(published_at, 1, calendar)
+
+
 def from_posting(reported_at: datetime, days: int, calendar: Calendar) -> Lengthened:
     """The whole period once more, from the day the sheet was hung (that day not counted)."""
     return _until(calendar_rules.notice_period(reported_at, days, calendar).ends, calendar)

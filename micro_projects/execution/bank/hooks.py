@@ -11,6 +11,7 @@ from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.orders import payment_queries as order_payments
 from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
@@ -24,12 +25,15 @@ def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None)
         return Markup("")
     back = {payment.id: payment_code(project.code, payment.number)}
     waits = way.came_back_on is not None and not way.is_reversed
+    # A statement line does not show who returned the money; only the reversal records that.
+    reversal = payment_queries.reversal(payment.id) if way.came_back_on and way.is_reversed else None
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "execution/bank/_payment.html",
             project=project,
             payment=payment,
             way=way,
+            cause=reversal.cause if reversal else None,
             ordered_anew=waits and bool(attempt_queries.not_to_reverse(project.path, back)),
             may_confirm=actor is not None and actor.person_id == way.firm_person,
         )

@@ -25,7 +25,9 @@ NOT_PAID = N_(
 REFUND_CAME_BACK = N_(
     "项目“%(title)s”退给%(name)s的出资%(amount)s被银行退回。请照出资协议核对收款账户，再由财务重新付出。"
 )
-CAME_BACK = N_("项目“%(title)s”第%(number)d号请款的%(amount)s被银行退回，请核对您的收款账户。")
+CAME_BACK = N_(
+    "项目“%(title)s”第%(number)d号请款的%(amount)s已退回付款账户。如果不是您退回的，请核对您的收款账户。"
+)
 RESTORED = N_(
     "系统恢复到了%(since)s的备份，之后的付款单和拨付记录没有留下，银行却可能已经付了。请先导入最新的银行流水，问清还在途的款，再列付款单或交给银行，免得付两次。"
 )

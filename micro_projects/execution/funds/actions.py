@@ -30,7 +30,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 OPENED = N_(
-    "%(year)d年度资金到账%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"
+    "%(year)d年度资金按实施细则定为%(pool)s：变更预备金%(variation)s，应急预备金%(urgent)s，其余%(rest)s由居民决定用途。"
 )
 RESERVED = N_("居民投票的预算%(amount)s已从年度资金冻结。")
 RESERVED_FOR_COUNCIL = N_("议事会逐项表决的预算%(amount)s已从年度资金冻结。")

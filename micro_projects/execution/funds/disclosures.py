@@ -12,8 +12,8 @@ from micro_projects.kernel.refusal import N_
 KINDS = (
     DisclosureKind(
         "money.open",
-        N_("年度资金到账"),
-        N_("年度启动、资金到账并划出预备金时公开分录。"),
+        N_("设立年度资金"),
+        N_("年度启动、按实施细则设立年度资金并划出预备金时公开分录。"),
         "cycle.open",
     ),
     DisclosureKind(

@@ -13,9 +13,9 @@ from micro_projects.execution.funds.answering import build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
-from micro_projects.execution.funds.statement import closing_queries
+from micro_projects.execution.funds.statement import closing_queries, total_queries
 from micro_projects.execution.funds.statement.adding_up import add_up
-from micro_projects.execution.funds.statement.words import picture, where
+from micro_projects.execution.funds.statement.words import describe_unconfirmed, picture, where
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
 from micro_projects.web import formatting, paging
 from micro_projects.web.access import allow, may
@@ -36,6 +36,7 @@ def money(place: str, year: int) -> Any:
         place=community,
         cycle=cycle,
         where=where(made, year),
+        unconfirmed=describe_unconfirmed(total_queries.find_unconfirmed_grant(cycle.id)),
         picture=picture(made),
         freezes=[one for one in freeze_queries.of_cycle(cycle.id) if one.freeze.confirmed_by],
         in_force=freeze_rules.IN_FORCE,

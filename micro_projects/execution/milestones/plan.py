@@ -10,6 +10,13 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.web.formatting import ZONE
 
+SUBMITTED = ("delivered", "inspected")
+
+
+def count_days_late(due_on: date, completed_at: datetime) -> int:
+    """Count local days past the due date. A milestone is complete when it is verified."""
+    return max(0, (completed_at.astimezone(ZONE).date() - due_on).days)
+
 
 class Stretch(NamedTuple):
     """A piece of the line: where it begins and how long it is, in per cent."""
@@ -36,6 +43,22 @@ class Row(NamedTuple):
     def is_late(self) -> bool:
         """Past its date and still to be done by the contractor."""
         return self.days_late > 0 and self.milestone.state == "planned"
+
+    @property
+    def was_completed_late(self) -> bool:
+        """Verified after its date, whenever the contractor submitted it."""
+        return self.days_late > 0 and self.milestone.state == "verified"
+
+    @property
+    def awaits_late_check(self) -> bool:
+        """Past its date, submitted, and not verified yet."""
+        return self.days_late > 0 and self.milestone.state in SUBMITTED
+
+    @property
+    def was_submitted_in_time(self) -> bool:
+        """The contractor's latest submission came by its date."""
+        at = self.milestone.delivered_at
+        return at is not None and not count_days_late(self.milestone.due_on, at)
 
 
 class Plan(NamedTuple):
@@ -76,7 +99,7 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
                 stretch(signed, m.due_on),
                 stretch(m.due_on, reached) if counts else None,
                 at(reached) if m.id in done else None,
-                max(0, (reached - m.due_on).days) if counts else 0,
+                count_days_late(m.due_on, m.verified_at or now) if counts else 0,
             )
         )
         before = signed

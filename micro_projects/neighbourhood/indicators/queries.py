@@ -17,14 +17,12 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.disclosure.periods.models import NoticeExtension
-from micro_projects.execution.funds.models import LedgerAccount
-from micro_projects.execution.funds.rules import SOURCES
-from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.funds.statement.total_queries import load_totals
+from micro_projects.execution.funds.statement.totals import Totals
 from micro_projects.execution.project.evaluation_models import Evaluation
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.money import Money
+from micro_projects.neighbourhood.indicators import timeliness
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import Cell, Figures, enough
 from micro_projects.neighbourhood.lists.models import ServiceRating
@@ -34,17 +32,11 @@ from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.households import channel_of, of_its_place
 from micro_projects.voting.rounds.models import Round, RoundVoter
+from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 
 YEARS = range(2020, 2100)
 """For which a year's first minute is known to the statement."""
-ACCOUNTS = {
-    "granted": ("grant", "brought"),
-    "committed": ("committed", "contracted"),
-    "paid": ("paid",),
-    "returned": ("returned", "carried"),
-}
-"""Which accounts of the ledger an indicator adds up."""
 
 DECIDED = frozenset(PROPOSAL.finals) - {"withdrawn", "merged"}
 ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
@@ -62,7 +54,7 @@ class Year(NamedTuple):
 
 
 def of_years(*conditions: ColumnElement[bool]) -> Sequence[Year]:
-    """Every community and year that `conditions` let through, by code, the newest year first: two statements."""
+    """Every community and year that `conditions` let through, by code, the newest year first: five statements."""
     return _read(db.session.execute(_select(YEARS, *conditions)).all())
 
 
@@ -89,19 +81,33 @@ def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
 
 
 def _read(rows: Sequence[Any]) -> Sequence[Year]:
-    days = _days([row[0] for row in rows])
-    return [
-        Year(
-            row[1],
-            row[2],
-            row[3],
-            row[4],
-            Figures(
-                enough(dict(zip(_counts(YEARS), map(_number, row[5:]), strict=True))), days.get(row[0], [])
-            ),
-        )
-        for row in rows
-    ]
+    ids, at = [row[0] for row in rows], now()
+    days, totals = _days(ids), load_totals(ids)
+    postings, milestones = timeliness.check_postings(ids, at), timeliness.check_milestones(ids, at)
+    years_ = []
+    for cycle_id, code, name, name_en, year, *counted in rows:
+        counts = dict(zip(_counts(YEARS), (int(one or 0) for one in counted), strict=True))
+        counts |= _name_totals(totals[cycle_id])
+        for share, checked in (("notices_in_time", postings), ("milestones_in_time", milestones)):
+            counts |= {share: sum(checked[cycle_id]), f"of_{share}": len(checked[cycle_id])}
+        years_.append(Year(code, name, name_en, year, Figures(enough(counts), days.get(cycle_id, []))))
+    return years_
+
+
+def _name_totals(totals: Totals) -> dict[str, int]:
+    """Key a year's sums by indicator code, in fen."""
+    amounts = {
+        "granted": totals.public,
+        "contributed": totals.contributed,
+        "total": totals.total,
+        "unallocated": totals.unallocated,
+        "committed": totals.committed,
+        "paid": totals.paid,
+        "retention": totals.retention,
+        "returned": totals.returned + totals.carried,
+        "refunded": totals.refunded,
+    }
+    return {code: amount.fen for code, amount in amounts.items()}
 
 
 def of_place(place_id: int) -> ColumnElement[bool]:
@@ -115,10 +121,6 @@ def years() -> Sequence[int]:
     return db.session.scalars(query).all()
 
 
-def _number(value: Any) -> int:
-    return value.fen if isinstance(value, Money) else int(value or 0)
-
-
 _HERE = get_alias(SubjectRow, "of the cycle at hand")
 """The cycle's own row."""
 
@@ -126,16 +128,11 @@ _HERE = get_alias(SubjectRow, "of the cycle at hand")
 @lru_cache(maxsize=4)
 def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     """What is counted, as questions about the cycle at hand."""
-    period = and_(Notice.cycle_id == Cycle.id, Notice.ends_at.is_not(None))
-    unhung = select(NoticeExtension.id).where(
-        NoticeExtension.notice_id == Notice.id, NoticeExtension.reason.in_(("unposted", "posted_late"))
-    )
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     # an urgent one is a project before the council has decided on it
     born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
     later = aliased(Proposal)
     carried = select(later.id).where(later.carried_from_id == Proposal.id).correlate(Proposal).exists()
-    done = Milestone.state.in_(("delivered", "inspected", "verified"))
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
     reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None), stands())
     rated = _newest_word(years_)
@@ -151,14 +148,9 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         "of_approved": _of_cycle(
             Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), born), ~carried
         ),
-        "notices_in_time": _asked(select(func.count(Notice.id)).where(period, ~unhung.exists())),
-        "of_notices_in_time": _asked(select(func.count(Notice.id)).where(period)),
         # asked for as equal, all that were ever upheld would be read for each cycle
         "objections_upheld": _asked(_objections().where(decided, Objection.state != "settled")),
         "of_objections_upheld": _asked(_objections().where(decided)),
-        **{code: _money(kinds) for code, kinds in ACCOUNTS.items()},
-        "milestones_in_time": _milestones(done, ~_ever_late()),
-        "of_milestones_in_time": _milestones(done | Wait.overdue_at.is_not(None)),
         "matters_solved": _of_place(Matter, reported, Matter.state.in_(("solved", "closed"))),
         "of_matters_solved": _of_place(Matter, reported),
         "services": _of_place(ServiceRating, rated, ServiceRating.word == "good"),
@@ -186,19 +178,6 @@ def _of_project(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project", *where))
 
 
-def _milestones(*where: ColumnElement[bool]) -> ScalarSelect[Any]:
-    """One that is sent back is waited for again; the wait for one that is dropped ends without it."""
-    query = select(func.count(Wait.ref_id.distinct())).join(SubjectRow, SubjectRow.id == Wait.project_id)
-    query = query.join(Milestone, Milestone.id == Wait.ref_id).where(Wait.what == "deliver", *where)
-    return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project"))
-
-
-def _ever_late() -> ColumnElement[bool]:
-    other = aliased(Wait)
-    same = and_(other.project_id == Wait.project_id, other.what == Wait.what, other.ref_id == Wait.ref_id)
-    return select(other.id).where(same, other.overdue_at.is_not(None)).correlate(Wait).exists()
-
-
 def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     query, at = select(func.count(model.id)), model
     if issubclass(model, IsSubject):
@@ -213,12 +192,6 @@ def _newest_word(years_: range) -> ColumnElement[bool]:
     same = and_(later.code == ServiceRating.code, later.person_id == ServiceRating.person_id)
     newer = select(later.id).where(same, later.id > ServiceRating.id, _in_year(later.at, years_))
     return and_(_in_year(ServiceRating.at, years_), ~newer.correlate(ServiceRating, Cycle).exists())
-
-
-def _money(kinds: Sequence[str]) -> ScalarSelect[Any]:
-    balance = func.sum(LedgerAccount.balance)
-    signed = -balance if SOURCES.issuperset(kinds) else balance  # what came from a source is below zero there
-    return _asked(select(signed).where(LedgerAccount.cycle_id == Cycle.id, LedgerAccount.kind.in_(kinds)))
 
 
 def _in_year(at: Any, years_: range) -> ColumnElement[bool]:

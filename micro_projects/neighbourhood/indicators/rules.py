@@ -55,7 +55,9 @@ INDICATORS = (
         "notices_in_time",
         "share",
         N_("公示按时张贴"),
-        N_("有期限的公示里，纸质公示没有漏贴、没有晚贴的有多少。"),
+        N_(
+            "有期限的公示里，发布后第一个工作日结束以前登记了张贴的有多少。还没有张贴、也还没有到张贴期限的不算。"
+        ),
     ),
     Indicator(
         "objections_upheld",
@@ -63,15 +65,22 @@ INDICATORS = (
         N_("异议成立"),
         N_("已经有最后答复的异议里，认定成立的有多少。撤回的不算。"),
     ),
-    Indicator("granted", "money", N_("这一年的资金"), N_("财政拨入和上年结转，不含居民和单位的出资。")),
-    Indicator("committed", "money", N_("已经定了用途"), N_("立项预留和合同里还没有付的钱。")),
-    Indicator("paid", "money", N_("已经付出"), N_("付给承接单位的钱，不含质保金。")),
-    Indicator("returned", "money", N_("退回和结转"), N_("年度结束时退回财政、转到下一年的钱。")),
+    Indicator("granted", "money", N_("财政资金"), N_("年初拨款、追加拨款和上年结转，按账上记的算。")),
+    Indicator("contributed", "money", N_("居民和单位出资"), N_("居民和单位为项目出的钱，含后来退回的部分。")),
+    Indicator("total", "money", N_("资金合计"), N_("财政资金加上居民和单位出资。")),
+    Indicator(
+        "unallocated", "money", N_("还没有安排"), N_("还没有安排给项目的钱，含投票预算和两项预备金的余额。")
+    ),
+    Indicator("committed", "money", N_("已经安排给项目（还没有付）"), N_("立项预留和合同里还没有付的钱。")),
+    Indicator("paid", "money", N_("付给承接单位"), N_("付给承接单位的钱，不含质保金。")),
+    Indicator("retention", "money", N_("质保金（到期再付）"), N_("从付款里暂扣、质保期满再付的钱。")),
+    Indicator("returned", "money", N_("退回财政和结转"), N_("年度结束时退回财政、转到下一年的钱。")),
+    Indicator("refunded", "money", N_("退回居民和单位"), N_("没有用完、退给出资人的钱。")),
     Indicator(
         "milestones_in_time",
         "share",
         N_("节点按时完成"),
-        N_("到了期的合同节点里，没有逾期的有多少。同意延期的按新日期算。"),
+        N_("已经核实或者已经逾期的合同节点里，在期限内核实完成的有多少。同意延期的按新日期算。"),
     ),
     Indicator(
         "matters_solved",

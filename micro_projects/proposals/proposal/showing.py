@@ -169,8 +169,11 @@ def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, 
 
 def _may_appeal(sheet: ProposalPage, now: datetime) -> bool:
     """Until the first D1 ends, and while an outage's days are owed to it."""
-    if sheet.d1_ends is None or now < sheet.d1_ends:
-        return True
+    return sheet.d1_ends is None or now < sheet.d1_ends or is_appeal_extended(sheet, now)
+
+
+def is_appeal_extended(sheet: Sheet, now: datetime) -> bool:
+    """Whether the stored deadline to appeal has passed but is about to be extended for an outage."""
     notice = (
         queries.first_notice(sheet.cycle.id, "D1") if sheet.was_down and sheet.cycle.state == "open" else None
     )

@@ -125,9 +125,9 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
     heard = one.state == "hearing" and who is not None and queries.heard_as(who, one) is not None
     names = OWN_FORMS[one.state] if audits_it else ()
     in_time = heard and not rules.heard(0, one.hear_until, now())
-    just_over = heard and not in_time and one.reminded_at is None
+    just_over = one.state == "hearing" and rules.heard(0, one.hear_until, now()) and one.reminded_at is None
     days_owed = just_over and making_up.is_owed(one.state_since, rules.HEARING_DAYS, now())
-    open_forms = [*names, *(("respond",) if in_time or days_owed else ())]
+    open_forms = [*names, *(("respond",) if in_time or (heard and days_owed) else ())]
     found_here = queries.findings(one.id)
     papers = queries.papers(one.id) if audits_it or one.report else []
     if heard or audits_it:

@@ -16,9 +16,10 @@ from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.paper.forms import FindForm, HandInForm
 from micro_projects.voting.paper.pages import page, round_for
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
-from micro_projects.web.context import get_actor
+from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
@@ -87,6 +88,7 @@ def _counter(
         there=there,
         most_found=paper_sheet_queries.MOST_FOUND,
         chosen=chosen,
+        owed=seems_closed(round_, now()),
         form=form,
         extra=format_refusal_lines(refused),
         handed_in=paper_sheet_queries.handed_in(round_.id),

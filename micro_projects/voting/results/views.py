@@ -17,6 +17,7 @@ from micro_projects.voting.results import files as round_files
 from micro_projects.voting.results import noticed
 from micro_projects.voting.results import pages as result_pages
 from micro_projects.voting.rounds import pages, queries, rules
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web import concurrency_limit
 from micro_projects.web.access import allow
@@ -48,6 +49,7 @@ def result(code: str) -> Any:
         voted=sum(by_channel.values()),
         notice=posted.notice,
         owed=posted.notice and seems_over_after(posted.notice, posted.outages, now()),
+        vote_owed=seems_closed(round_, now()),
         withheld=posted.withheld,
         records=round_files.records_public(round_),
     )

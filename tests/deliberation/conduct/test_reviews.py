@@ -29,7 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server.scheduler import tick
-from micro_projects.web.formatting import ZONE
+from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
@@ -251,6 +251,8 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     outages.down(story.clock, review.due_at + timedelta(days=2))
     visits, at = Visits(story.app, story.clock), f"/words/reviews/{review.token}"
     assert "期限还要顺延" in visits.sees("resident05", at)
+    for who in ("resident05", ""):
+        assert last_minute(review.due_at) not in visits.sees(who, at)
     assert "没有骂人" in visits.presses("resident05", at, "/appeal", 409, text="没有骂人").text
     refused("days_owed", lambda now: actions.appeal(story.as_("resident05"), review, "没有骂人", now))
     tick(story.app)

@@ -28,6 +28,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.transactions import begin_write
 
@@ -237,6 +238,29 @@ def test_hung_on_the_first_working_day_changes_nothing(unhung):
     unhung.at("2026-03-03T23:59+08:00")
     report(unhung)
     assert local(again(unhung).ends_at) == "03-10 00:00"
+
+
+@pytest.mark.unhung
+@pytest.mark.each_database
+@pytest.mark.parametrize(
+    ("at", "posted", "counted"),
+    [
+        ("03-03T23:59", False, (0, 0)),
+        ("03-03T23:59", True, (1, 1)),
+        ("03-04T00:00", False, (0, 2)),  # the notice of the rules is not posted either
+        ("03-04T00:00", True, (0, 2)),
+    ],
+)
+def test_the_indicator_counts_a_notice_once_it_is_posted_or_late(unhung, at, posted, counted):
+    unhung.at(f"2026-{at}+08:00")
+
+    def count():
+        counts = indicators.of_year(2026)[0].figures.counts
+        return counts["notices_in_time"], counts["of_notices_in_time"]
+
+    if posted:
+        report(unhung)
+    assert count() == counted
 
 
 @pytest.mark.unhung

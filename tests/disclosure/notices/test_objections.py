@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import date, datetime, timedelta
 
 import pytest
@@ -26,6 +27,7 @@ from micro_projects.disclosure.open_data.tables import tables
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 from support.founded import PASSWORD
@@ -265,6 +267,23 @@ def test_no_letter_once_everything_it_bears_on_has_gone_on(d1):
 
 
 # -- gates -------------------------------------------------------------------------------------------------
+
+
+def test_a_step_refused_after_the_period_names_the_release_time(d1):
+    def explain() -> str:
+        with pytest.raises(Refused, match="notice_running") as caught, begin_write() as now:
+            actions.require_gate(d1.things[0], "D1", now)
+        return "".join(translate_refusal(caught.value.refusal, caught.value.facts))
+
+    assert "公示还在进行" in explain()
+    d1.at("2026-03-10T08:00:00+08:00")
+    assert re.search(
+        "公示期已满.*意见箱核对以后，最早.*3月10日 周二 12:00生效.*3月12日 周四 12:00生效", explain()
+    )
+    confirm(d1)
+    assert re.search("公示期已满.*3月10日 周二 12:00自动生效", explain())
+    d1.at(NOON)
+    assert "生效时间已到" in explain()
 
 
 def test_a_gate_opens_at_noon_after_the_letter_box_is_confirmed(d1, heard):

@@ -185,7 +185,7 @@ def test_a_return_that_may_be_of_either_order_asks_for_a_reversal_once_no_other_
     assert ("现在不能冲回" in said, "冲回这笔付款" in said) == (True, False)
     bank.clock.forward(SHOWN_WITHIN)
     bank.imported(csv_of([Entry(bank.today(), Money(-1), text="手续费")], Money.yuan(9_000)))
-    assert "请冲回这笔付款" in reads(bank, "statements/1/2")
+    assert "请查明原因并冲回这笔付款" in reads(bank, "statements/1/2")
     bank.taken_back()
 
 

@@ -12,8 +12,11 @@ from makers.project_pages import ProjectPages
 from makers.projects import credit
 from makers.visits import Visits
 from makers.warranty import under_mending
+from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OPENING, ADVANCE = Money.yuan(90_000), Money.yuan(4_000)
@@ -28,8 +31,31 @@ def test_a_return_that_was_reversed_and_paid_again_is_not_the_new_payments(bank:
     bank.imported(csv_of([first, back, second], OPENING))
     pages = ProjectPages(bank)
     assert "确认收到¥4,000.00" in pages.read("contractor1", "/payments/2")
-    assert "第2号请款的¥4,000.00被银行退回" not in pages.letters("contractor1")
+    assert "第2号请款的¥4,000.00已退回" not in pages.letters("contractor1")
     assert "流水都已核对" in Visits(bank.app, bank.clock).sees("finance", "/c/FT-LH/bank")
+
+
+@pytest.mark.parametrize(("cause", "who"), [("bank", "银行"), ("mistake", "收款单位")])
+def test_who_returned_a_payment_is_named_only_once_finance_has_found_out(bank: Bank, cause, who) -> None:
+    out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
+    bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退款")], OPENING))
+    pages = ProjectPages(bank)
+
+    def read_returner() -> list[str]:
+        return re.findall(
+            r"(银行或收款单位|银行|收款单位)2026年[^退]*退回了这笔款", pages.read("", "/payments/1")
+        )
+
+    assert read_returner() == ["银行或收款单位"]
+    assert "已退回付款账户" in pages.letters("contractor1")
+    statement = Visits(bank.app, bank.clock).sees("finance", "/c/FT-LH/bank/statements/1")
+    assert not re.search("银行退[回汇]", statement + pages.letters("contractor1"))
+    with begin_write() as now:
+        payment = projects.payment(bank.project.id, 1)
+        reversal_actions.propose_reversal(bank.as_("finance"), bank.project, payment, cause, "已查明。", now)
+    with begin_write() as now:
+        reversal_actions.confirm_reversal(bank.as_("officer"), bank.project, payment, now)
+    assert read_returner() == [who]
 
 
 def test_an_advance_that_a_replaced_firm_pays_back_is_no_return(bank: Bank) -> None:
@@ -38,7 +64,7 @@ def test_an_advance_that_a_replaced_firm_pays_back_is_no_return(bank: Bank) -> N
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退回预付款")], OPENING))
     pages = ProjectPages(bank)
     assert "退回了这笔款" not in pages.read("", "/payments/1")
-    assert "被银行退回" not in pages.letters("contractor1")
+    assert "已退回付款账户" not in pages.letters("contractor1")
 
 
 @pytest.mark.each_database
@@ -94,7 +120,7 @@ def test_nobody_is_asked_to_confirm_what_the_same_statement_shows_coming_back(ba
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, text=f"退汇 {bank.code}-P1")], OPENING))
     letters = ProjectPages(bank).letters("contractor1")
-    assert "被银行退回" in letters
+    assert "已退回付款账户" in letters
     assert "请确认收款" not in letters
 
 

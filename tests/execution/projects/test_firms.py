@@ -295,7 +295,7 @@ def test_what_is_overdue_and_not_done_counts_against_a_firm(works: Works, client
     works.to_execution().verified(1)
     assert record_of_first().on_time == 100
     works.pass_days(70)
-    assert "33%的节点和验收按时完成" in client.get(f"/contractors/{credit(1)}").text
+    assert "33%的节点和验收按时提交" in client.get(f"/contractors/{credit(1)}").text
     works.verified(2).accepted()
     assert (record_of_first().steps, record_of_first().late) == (3, 2)
 
@@ -305,7 +305,7 @@ def test_a_firm_that_only_said_its_side_did_nothing_in_time(works: Works, client
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     page = client.get(f"/contractors/{credit(1)}").text
-    assert "按时完成" not in page
+    assert "按时提交" not in page
     assert re.search(r"提前终止的合同</dt>\s*<dd[^>]*>\s*1\b", page)
 
 

@@ -54,3 +54,13 @@ def test_a_project_whose_acceptance_fell_is_not_in_use(works: Works) -> None:
             "objection_upheld", "project", works.project.id, found[0], "substance", works.as_("officer2"), now
         )
     assert not figures(works).days
+
+
+def test_a_milestone_that_awaits_its_check_is_late_on_page_and_indicator_alike(works: Works, client) -> None:
+    works.to_execution().delivered(1)
+    assert in_time(works) == (0, 0)
+    works.pass_days((queries.milestone(works.project.id, 1).due_on - works.today()).days + 1)
+    assert in_time(works) == (0, 1)
+    page = client.get(f"/projects/{works.code}/plan").text
+    assert "有1个节点已经提交，过了期限还没有核实" in page
+    assert "没有节点逾期" not in page

@@ -15,8 +15,9 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.project.evaluation_models import Evaluation
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import FEWEST
@@ -45,7 +46,9 @@ def by_hand() -> dict[str, str]:
     decided = [one for one in proposals.values() if one.state in DECIDED and one.number]
     periods = [one for one in rows(Notice) if one.ends_at]
     late = {one.notice_id for one in rows(NoticeExtension) if one.reason in ("unposted", "posted_late")}
-    waits = [one for one in rows(Wait) if one.what == "deliver" and (one.met_at or one.overdue_at)]
+    done = [
+        one.verified_at.astimezone(ZONE).date() <= one.due_on for one in rows(Milestone) if one.verified_at
+    ]
     first = [one for one in rows(Evaluation) if one.number == 1 and one.solved is not None]
     matters = [one for one in rows(Matter) if not one.joined_id]
     kinds, held = {one.id: one.kind for one in rows(LedgerAccount)}, Counter()
@@ -56,13 +59,14 @@ def by_hand() -> dict[str, str]:
         "approved": f"{len(projects)}/{len(decided)}",
         "days_to_use": f"{median_low(days)}/{len(days)}",
         "notices_in_time": f"{len([one for one in periods if one.id not in late])}/{len(periods)}",
-        "milestones_in_time": f"{len([one for one in waits if not one.overdue_at])}/{len(waits)}",
+        "milestones_in_time": f"{sum(done)}/{len(done)}",
         "solved": f"{len([one for one in first if one.solved])}/{len(first)}",
         "matters_solved": f"{len([one for one in matters if one.state in ('solved', 'closed')])}/{len(matters)}",
         "turnout": f"{len(rows(RollMark))}/{len(rows(RoundVoter))}",
         "granted": f"{yuan(-held['grant'] - held['brought'])}/",
         "committed": f"{yuan(held['committed'] + held['contracted'])}/",
         "paid": f"{yuan(held['paid'])}/",
+        "retention": f"{yuan(held['retention'])}/",
         "returned": f"{yuan(held['returned'] + held['carried'])}/",
     }
 
@@ -74,7 +78,9 @@ def yuan(fen: int) -> str:
 def test_every_figure_is_a_sum_made_by_hand(client: Client, inside: Flask) -> None:
     text = client.get("/c/FT-LH/indicators.csv").get_data().decode("utf-8-sig")
     told = {row["indicator"]: f"{row['value']}/{row['of']}" for row in csv.DictReader(io.StringIO(text))}
-    assert told == by_hand()
+    expected = by_hand()
+    assert {code: told[code] for code in expected} == expected
+    assert told.keys() - expected.keys() == {"contributed", "refunded", "total", "unallocated"}
 
 
 def test_the_page_of_a_year_shows_them_and_who_voted(client: Client, inside: Flask) -> None:

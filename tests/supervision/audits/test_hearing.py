@@ -53,6 +53,8 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
     assert "耽误的时间还要补上" in lasting
     visits = Visits(works.app, works.clock)
     assert "期限还要顺延" in visits.sees("officer", at)
+    for who in ("officer", "auditor"):
+        assert last_minute(first) not in visits.sees(who, at)
     said = visits.presses("officer", at, "/respond", 409, text="没有拆分").text
     assert ("定下以后才能办" in said, "没有拆分" in said) == (True, True)
     outages.look(served=True)

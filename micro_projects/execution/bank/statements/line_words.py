@@ -146,10 +146,10 @@ def _returned(code: str, number: int, *, is_out: bool) -> tuple[str, str]:
     """What to do about a payment that came back, and where."""
     if is_out:
         words = _(
-            "银行退回过%(code)s第%(n)d号请款；重新列单的那一次可能已经付出，现在不能冲回", code=code, n=number
+            "%(code)s第%(n)d号请款退回过；重新列单的那一次可能已经付出，现在不能冲回", code=code, n=number
         )
         return words, ""
-    words = _("银行退回了%(code)s第%(n)d号请款，请冲回这笔付款", code=code, n=number)
+    words = _("%(code)s第%(n)d号请款已退回，请查明原因并冲回这笔付款", code=code, n=number)
     return words, f"/projects/{code}/payments/{number}/reverse"
 
 
@@ -182,7 +182,7 @@ def _waiting(
 ) -> tuple[str, str, str, str]:
     line = row.line
     if line.returned_id in back:
-        return _("银行退汇"), "action", *back[line.returned_id]
+        return _("款项退回"), "action", *back[line.returned_id]
     returned = next((code for code in line.codes.split() if "-R" in code), "")
     if returned and line.amount > ZERO:
         words = _("银行退回了退给出资方的款（%(code)s），请您认定", code=returned)

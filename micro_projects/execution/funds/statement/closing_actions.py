@@ -13,6 +13,7 @@ from micro_projects.execution.funds.actions import Move, post
 from micro_projects.execution.funds.statement import closing_queries
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.closing_models import Closing
+from micro_projects.execution.funds.statement.totals import compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -25,7 +26,7 @@ CARRIED = N_("%(year)d年度结束，按实施细则的比例，余款中的%(am
 BROUGHT = N_("%(before)s年度结转的%(amount)s已转入%(year)d年度资金。")
 MONTH = N_("%(year)d年%(month)d月资金账目：本月%(count)d笔分录，年度资金余额%(pool)s，已拨付%(paid)s。")
 YEAR = N_(
-    "%(year)d年资金决算：全年到账%(came_in)s，付给承接单位%(paid)s，结转下年%(carried)s，退回财政%(returned)s。"
+    "%(year)d年资金决算：资金合计%(came_in)s，付给承接单位%(paid)s，结转下年%(carried)s，退回财政%(returned)s。"
 )
 LEFT = ("pool", "variation_reserve", "urgent_reserve")
 """Accounts that are emptied when a cycle ends."""
@@ -104,12 +105,14 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     if since is None:
         return  # no money ever came
     made = add_up(closing_queries.moved(cycle.id))
-    balances = made.balances
+    totals = compute_totals(made)
     words = build_message(
         YEAR,
         year=cycle.year,
-        came_in=Money(sum(fen for _, _, fen in made.came_in())),
-        **{kind: Money(balances[kind]) for kind in ("paid", "carried", "returned")},
+        came_in=totals.total,
+        paid=totals.paid,
+        carried=totals.carried,
+        returned=totals.returned,
     )
     facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **made.told()}
     entry = disclose_about(cycle, "money.year", words, at=now, facts=facts)

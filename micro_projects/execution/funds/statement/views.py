@@ -14,8 +14,15 @@ from micro_projects.execution.funds import rules
 from micro_projects.execution.funds.answering import build_breadcrumbs, titles
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.statement import closing_queries as queries
+from micro_projects.execution.funds.statement import total_queries
 from micro_projects.execution.funds.statement.adding_up import Statement, add_up
-from micro_projects.execution.funds.statement.words import came_in, received, used, where
+from micro_projects.execution.funds.statement.words import (
+    came_in,
+    describe_unconfirmed,
+    received,
+    used,
+    where,
+)
 from micro_projects.kernel.money import Money
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -38,6 +45,7 @@ def _read(place: str, year: int) -> dict[str, Any]:
         "made": add_up(before),
         "later": bool(after),
         "balanced": add_up([*before, *after]).balances == dict.fromkeys(rules.ACCOUNTS, 0) | balances,
+        "unconfirmed": describe_unconfirmed(total_queries.find_unconfirmed_grant(cycle.id)),
         "titles": titles(cycle.id),
     }
 
@@ -96,6 +104,7 @@ def _document(read: dict[str, Any], year: int) -> Document:
     said = _("公开日志%(log)s第%(n)d条", log=closed.log, n=closed.closing.index) if closed else ""
     pieces = [
         documents.lead(where(made, year)),
+        *([documents.prose(read["unconfirmed"])] if read["unconfirmed"] else []),
         documents.facts([(_("截至"), day(at)), (_("公开记录"), said)]),
         documents.table(_("收入来源"), sums, [*came_in(made), total]),
         documents.table(_("资金现状"), sums, [*used(made), total]),

@@ -6,9 +6,11 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.execution.funds.rules import SOURCES
 from micro_projects.execution.funds.statement.adding_up import Statement
-from micro_projects.kernel.money import ZERO, Money
+from micro_projects.execution.funds.statement.totals import BOUND as BOUND
+from micro_projects.execution.funds.statement.totals import FREE as FREE
+from micro_projects.execution.funds.statement.totals import compute_totals
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
 INCOME = {
@@ -18,28 +20,33 @@ INCOME = {
     "contribute": N_("居民和单位出资"),
 }
 """What the acts are called by which money comes in."""
-FREE = ("pool", "reserved", "variation_reserve", "urgent_reserve")
-BOUND = ("committed", "contracted")
 
 
 def received(made: Statement) -> Money:
     """All that came in."""
-    return Money(sum(fen for _, _, fen in made.came_in()))
+    return compute_totals(made).total
 
 
 def used(made: Statement) -> list[tuple[str, Money]]:
     """Where all that came in is now; the parts make the whole."""
-    balances = made.balances
+    totals = compute_totals(made)
     parts = [
-        (_("付给承接单位"), balances["paid"]),
-        (_("质保金（到期再付）"), balances["retention"]),
-        (_("已经安排给项目（还没有付）"), sum(balances[kind] for kind in BOUND)),
-        (_("还没有安排"), sum(balances[kind] for kind in FREE)),
-        (_("结转到下一年"), balances["carried"]),
-        (_("退回财政"), balances["returned"]),
-        (_("退回居民和单位"), made.given_back()),
+        (_("付给承接单位"), totals.paid),
+        (_("质保金（到期再付）"), totals.retention),
+        (_("已经安排给项目（还没有付）"), totals.committed),
+        (_("还没有安排"), totals.unallocated),
+        (_("结转到下一年"), totals.carried),
+        (_("退回财政"), totals.returned),
+        (_("退回居民和单位"), totals.refunded),
     ]
-    return [(label, Money(fen)) for label, fen in parts if fen]
+    return [(label, amount) for label, amount in parts if amount]
+
+
+def describe_unconfirmed(grant: Money) -> str:
+    """Say that the opening grant is only booked; empty once the bank has confirmed it."""
+    if not grant:
+        return ""
+    return str(_("其中年初拨款%(sum)s是按实施细则记的账，财务还没有在银行流水里核对到这笔钱。", sum=grant))
 
 
 def came_in(made: Statement) -> list[tuple[str, Money]]:
@@ -51,7 +58,7 @@ def where(made: Statement, year: int) -> str:
     """One sentence: how much there is, and where it is; the parts make the whole."""
     parts = used(made)
     if not parts:
-        return str(_("本年度还没有启动，钱还没有到账。"))
+        return str(_("本年度还没有启动，账上还没有钱。"))
     said = _("，").join(
         _("%(what)s%(sum)s", what=label[:1].lower() + label[1:], sum=sum_) for label, sum_ in parts
     )
@@ -60,22 +67,18 @@ def where(made: Statement, year: int) -> str:
 
 def picture(made: Statement) -> dict[str, Any] | None:
     """The way of the money from its sources to what went back; None while nothing came in."""
-    whole, balances = received(made), made.balances
-    if not whole:
+    totals = compute_totals(made)
+    if not totals.total:
         return None
     given = Money(sum(one.public + one.others for one in made.projects))
-    bound = Money(balances["contracted"] + balances["retention"] + balances["paid"])
-    back = Money(balances["carried"] + balances["returned"] + made.given_back())
+    bound = Money(made.balances["contracted"]) + totals.retention + totals.paid
+    back = totals.carried + totals.returned + totals.refunded
     return {
         "stages": [
-            (_("到账"), whole, ""),
+            (_("资金合计"), totals.total, ""),
             (_("安排给项目"), given, _("立项的金额，加上变更追加和其他出资")),
             (_("签了合同"), bound, _("已付、质保金和待付")),
-            (
-                _("已经付出"),
-                Money(balances["paid"]),
-                _("质保金%(sum)s另存", sum=Money(balances["retention"])),
-            ),
+            (_("已经付出"), totals.paid, _("质保金%(sum)s另存", sum=totals.retention)),
         ],
         "sources": sources(made),
         "returned": (_("没有用完，退回或结转"), back) if back else None,
@@ -84,11 +87,9 @@ def picture(made: Statement) -> dict[str, Any] | None:
 
 def sources(made: Statement) -> list[tuple[str, Money]]:
     """Whose money it is."""
-    sums = dict.fromkeys(SOURCES, ZERO)
-    for _act, source, fen in made.came_in():
-        sums[source] += Money(fen)
+    totals = compute_totals(made)
     return [
-        (_("区财政拨款"), sums["grant"]),
-        (_("上年结转"), sums["brought"]),
-        (_("居民和单位出资"), sums["contributed"]),
+        (_("区财政拨款"), totals.opening + totals.top_ups),
+        (_("上年结转"), totals.brought),
+        (_("居民和单位出资"), totals.contributed),
     ]

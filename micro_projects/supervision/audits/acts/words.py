@@ -67,7 +67,7 @@ WORDS = talking_acts.WORDS | {
     "funds.decline_strike": N_("退回冲销"),
     "funds.disclose_month": N_("公开当月账目"),
     "funds.end_pledge": N_("撤销出资约定"),
-    "funds.open": N_("资金到账"),
+    "funds.open": N_("设立年度资金"),
     "funds.overshoot": N_("超出投票预算的部分入账"),
     "funds.pay": N_("付款入账"),
     "funds.penalty": N_("逾期违约金入账"),

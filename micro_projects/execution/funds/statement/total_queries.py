@@ -1,0 +1,48 @@
+"""Reading the headline sums of cycles, and how much of them the bank has not confirmed."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from sqlalchemy import Select, func, select
+
+from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.execution.bank.queries import SHOWN
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.statement.adding_up import Moved, add_up
+from micro_projects.execution.funds.statement.totals import Totals, compute_totals
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+
+
+def load_totals(cycle_ids: Sequence[int]) -> dict[int, Totals]:
+    """Return the totals of each cycle, in one query."""
+    moved: dict[int, list[Moved]] = {cycle_id: [] for cycle_id in cycle_ids}
+    for cycle_id, act, gives, receives, amount in db.session.execute(*_select_sums(cycle_ids)):
+        moved[cycle_id].append(Moved("", act, gives, receives, amount.fen))
+    return {cycle_id: compute_totals(add_up(rows)) for cycle_id, rows in moved.items()}
+
+
+@built_once
+def _select_sums(cycle_ids: Sequence[int]) -> Select[int, str, str, str, Money]:
+    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    return (
+        select(Posting.cycle_id, Posting.act, credit.kind, debit.kind, func.sum(Posting.amount))
+        .join(debit, debit.id == Posting.debit_id)
+        .join(credit, credit.id == Posting.credit_id)
+        .where(Posting.cycle_id.in_(cycle_ids))
+        .group_by(Posting.cycle_id, Posting.act, credit.kind, debit.kind)
+    )
+
+
+def find_unconfirmed_grant(cycle_id: int) -> Money:
+    """Return the opening grant if no bank statement line is matched to it, else zero.
+
+    Opening a cycle books the amount its rules name. Every other income is recorded by finance from a document.
+    """
+    query = (
+        select(Posting.amount)
+        .join(LedgerAccount, LedgerAccount.id == Posting.credit_id)
+        .where(Posting.cycle_id == cycle_id, Posting.act == "open", LedgerAccount.kind == "grant", ~SHOWN)
+    )
+    return db.session.scalar(query) or ZERO

@@ -1,0 +1,64 @@
+"""A year's headline sums. The money page, the statement, the year's page and the indicators all show these."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass
+
+from micro_projects.execution.funds.statement.adding_up import Statement
+from micro_projects.kernel.money import Money
+
+FREE = ("pool", "reserved", "variation_reserve", "urgent_reserve")
+BOUND = ("committed", "contracted")
+
+
+@dataclass(frozen=True, slots=True)
+class Totals:
+    """Four sources and seven uses. Each group adds up to `total`."""
+
+    opening: Money
+    top_ups: Money
+    brought: Money
+    contributed: Money
+
+    unallocated: Money
+    committed: Money
+    """Allocated to projects and not yet paid."""
+    paid: Money
+    retention: Money
+    carried: Money
+    returned: Money
+    """To the treasury."""
+    refunded: Money
+    """To contributors."""
+
+    @property
+    def public(self) -> Money:
+        """Everything except contributions."""
+        return self.opening + self.top_ups + self.brought
+
+    @property
+    def total(self) -> Money:
+        """The sum of all sources."""
+        return self.public + self.contributed
+
+
+def compute_totals(statement: Statement) -> Totals:
+    """Group a statement's postings into the headline sums."""
+    income: Counter[str] = Counter()
+    for act, _source, fen in statement.came_in():
+        income[act] += fen
+    balances = statement.balances
+    return Totals(
+        opening=Money(income["open"]),
+        top_ups=Money(income["top_up"]),
+        brought=Money(income["bring"]),
+        contributed=Money(income["contribute"]),
+        unallocated=Money(sum(balances[kind] for kind in FREE)),
+        committed=Money(sum(balances[kind] for kind in BOUND)),
+        paid=Money(balances["paid"]),
+        retention=Money(balances["retention"]),
+        carried=Money(balances["carried"]),
+        returned=Money(balances["returned"]),
+        refunded=Money(statement.given_back()),
+    )

@@ -1,0 +1,64 @@
+"""Which notices were posted and which milestones completed on time, by the rules their own pages apply."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime
+
+from sqlalchemy import Select, exists, func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.places import queries as places
+from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.log.models import Notice, PostingReport
+from micro_projects.disclosure.periods.rules import posting_deadline
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.milestones.plan import SUBMITTED, count_days_late
+from micro_projects.execution.project.models import Wait
+from micro_projects.extensions import db
+
+
+def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
+    """By cycle, whether each paper notice was posted on time. One that still can be is left out."""
+    found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
+    for cycle_id, published_at, version, posted_at in db.session.execute(*_select_postings(cycle_ids)):
+        in_time = (posted_at or now) < posting_deadline(published_at, places.edition(version))
+        if posted_at or not in_time:
+            found[cycle_id].append(in_time)
+    return found
+
+
+@built_once
+def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime]:
+    first = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id).scalar_subquery()
+    query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
+    return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
+
+
+def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
+    """By cycle, whether each milestone was verified by its due date. One that still can be is left out."""
+    found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
+    for cycle_id, due_on, verified_at in db.session.execute(*_select_milestones(cycle_ids)):
+        in_time = not count_days_late(due_on, verified_at or now)
+        if verified_at or not in_time:
+            found[cycle_id].append(in_time)
+    return found
+
+
+@built_once
+def _select_milestones(cycle_ids: Sequence[int]) -> Select[int, date, datetime | None]:
+    """Milestones that are paused or dropped before their date never become overdue, so they are not selected."""
+    overdue = exists().where(
+        Wait.project_id == Contract.project_id,
+        Wait.what == "deliver",
+        Wait.ref_id == Milestone.id,
+        Wait.overdue_at.is_not(None),
+    )
+    return (
+        select(SubjectRow.cycle_id, Milestone.due_on, Milestone.verified_at)
+        .join(Contract, Contract.project_id == SubjectRow.id)
+        .join(Milestone, Milestone.contract_id == Contract.id)
+        .where(SubjectRow.cycle_id.in_(cycle_ids), SubjectRow.kind == "project")
+        .where(Milestone.state.in_((*SUBMITTED, "verified")) | overdue)
+    )
