@@ -20,6 +20,7 @@ from founded import Founded, founded_application
 
 from machine import Times, beside, durable_write, measure, progress, show, table
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import disclosure
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing import queries as log_queries
@@ -187,7 +188,7 @@ def read(app: Flask) -> list[list[object]]:
     newest = log_queries.head()
     assert newest is not None
     log, size = newest.id, newest.signed
-    root = page_queries.root(log, size)
+    root = disclosure.root(log, size)
 
     def inclusion() -> None:
         index = chance.randrange(size)

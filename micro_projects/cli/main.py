@@ -79,10 +79,6 @@ def application() -> Iterator[Flask]:
             raise
 
 
-house = application
-"""Its name in the first release."""
-
-
 @click.group(context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, prog_name="micro-projects", message="%(prog)s %(version)s")
 def cli() -> None:

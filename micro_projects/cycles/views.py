@@ -22,9 +22,6 @@ from micro_projects.web.forms import YEARS
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
-room = bp
-"""The blueprint's name in the first release."""
-
 
 @bp.get("/c/<place>/cycles/new")
 @allow("cycle.plan")

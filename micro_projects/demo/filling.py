@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -26,8 +26,6 @@ from micro_projects.web.transactions import begin_write
 if TYPE_CHECKING:
     import httpx
 
-LAST_YEAR_BEGAN, THIS_YEAR_BEGAN = timedelta(days=400), timedelta(days=33)
-"""For programs of the first release, which played the demo back from today."""
 BEGUN = "demo_begun"
 """A file in the home folder while the community is filled: half a community is begun anew, never served."""
 
@@ -134,10 +132,6 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
     moving.write_stands(app)
     mark.unlink()
     return clock.at
-
-
-fill = play
-"""Its name in the first release."""
 
 
 def _begin(settings: Settings) -> Path:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
@@ -178,8 +178,3 @@ def first(page: Page, start: str, end: str) -> str | None:
         if path.startswith(start) and path.endswith(end):
             return path
     return None
-
-
-def soon(at: datetime) -> str:
-    """An instant as a date field takes it."""
-    return f"{at.astimezone(ZONE):%Y-%m-%d}"

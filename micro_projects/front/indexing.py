@@ -14,7 +14,6 @@ from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import ContentPart, Notice
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.disclosure.redactions.rules import IN_FORCE, SHOWN_STATES
-from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.front import search_queries, search_rules
@@ -79,12 +78,6 @@ def _put_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
 def project_funded(project: Project, by: Actor, now: datetime) -> None:
     """A project, approved or ordered as urgent, is found by its title and place."""
     put("project", project.code, project.path, project.title, project.location, now)
-
-
-def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
-    """The same by its proposal, as the first release had it."""
-    db.session.flush()
-    project_funded(projects.project(proposal.code), by, now)
 
 
 def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:

@@ -12,11 +12,6 @@ from micro_projects.extensions import db
 from micro_projects.front.models import SearchEntry, SearchTerm
 
 
-def search(terms: Sequence[str], kind: str, path: str, before: int, limit: int) -> Sequence[SearchEntry]:
-    """Entries that contain every term, newest first, before an id (0: from the newest): one statement."""
-    return search_any([terms] if terms else [], [kind] if kind else [], path, before, limit)
-
-
 def search_any(
     ways: Sequence[Sequence[str]],
     kinds: Collection[str],

@@ -18,9 +18,6 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.i18n.locale import COOKIE, LOCALES
 from micro_projects.web.security import same_site
 
-room = bp
-"""The blueprint's name in the first release."""
-
 YEAR = 365 * 24 * 3600
 
 

@@ -314,11 +314,6 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     )
 
 
-def d3_released() -> list[Waiting]:
-    """Selected proposals whose D3 let them go, and when."""
-    return list(approvals().values())
-
-
 def approvals() -> dict[str, Waiting]:
     """The same, by `approval_key`."""
     released = d3_let_go()

@@ -202,7 +202,3 @@ def told_text(text: ProposalVersion | HasText | Text) -> Text:
 def address(code: str) -> str:
     """A proposal's page."""
     return url_for("proposals.proposal", code=code)
-
-
-room = bp
-"""The blueprint's name in the first release."""

@@ -9,7 +9,8 @@ from datetime import timedelta
 
 import pytest
 
-from micro_projects.front import indexing, search_queries, search_rules
+from micro_projects.compat.legacy import front
+from micro_projects.front import indexing, search_rules
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.server.scheduler import tick
@@ -27,7 +28,7 @@ def put(app, clock, *things):
 
 def found(app, typed, kind="", path="", before=0):
     with app.app_context():
-        rows = search_queries.search(search_rules.asked(typed), kind, path, before, 30)
+        rows = front.search(search_rules.asked(typed), kind, path, before, 30)
         return [row.code for row in rows]
 
 
@@ -141,7 +142,7 @@ def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_
         tick(inside)
 
     def all_of(typed):
-        return {row.title for row in search_queries.search(search_rules.asked(typed), "services", "", 0, 500)}
+        return {row.title for row in front.search(search_rules.asked(typed), "services", "", 0, 500)}
 
     publish("理发", range(200))
     assert all_of("理发") == {f"service{n}" for n in range(200)}

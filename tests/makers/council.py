@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -139,7 +140,7 @@ class Council:
         """Members check in."""
         for n in members:
             with begin_write() as now:
-                actions.check_in(self.moderator, self.session, self.member(n).id, channel, now)
+                deliberation.check_in(self.moderator, self.session, self.member(n).id, channel, now)
 
     def go(self, *members: int) -> None:
         """Members leave."""

@@ -17,8 +17,8 @@ from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import deliberation, proposals
 from micro_projects.deliberation.discussion import desk_queries as discussion_desk
-from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry, Notice
@@ -117,7 +117,7 @@ def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
     proposal = story.advanced()
     upheld(story, proposal, "D2", "substance")
     assert proposal.state == "deliberating"
-    assert not deliberations.may_advance(proposal)
+    assert not deliberation.may_advance(proposal)
     for path in ("/letters", f"/proposals/{proposal.code}"):
         said = Visits(story.app, story.clock).sees("resident01", path)
         assert ("补充公示" in said, "再由议事会表决" in said) == (False, True)
@@ -143,7 +143,7 @@ def test_d2_procedure_needs_the_vote_anew_only(story: Story) -> None:
     proposal = story.advanced()
     upheld(story, proposal, "D2", "procedure")
     assert proposal.state == "deliberating"
-    assert deliberations.may_advance(proposal)
+    assert deliberation.may_advance(proposal)
     story.advance(proposal)
     assert newest(proposal, "D2").code == "FT-LH-2026-D2.2"
 
@@ -225,12 +225,12 @@ def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> 
     proposal = story.selected()
     story.pass_days(18)
     assert codes("proposal.overdue") == [proposal.code]
-    late = page_queries.overdue_approvals("QH/", story.now)
+    late = proposals.overdue_approvals("QH/", story.now)
     assert [p.id for p, _ in late] == [proposal.id]
     with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
     assert proposal.state == "approved"
-    assert page_queries.overdue_approvals("QH/", story.now) == []
+    assert proposals.overdue_approvals("QH/", story.now) == []
 
 
 def test_a_late_approval_is_said_on_the_home_page(story: Story, client) -> None:

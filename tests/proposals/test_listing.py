@@ -5,6 +5,7 @@ import sqlalchemy as sa
 
 from makers.objecting import Objecting, newest
 from makers.troubles import Neighbourhood
+from micro_projects.compat.legacy import proposals
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import page_queries, queries
@@ -19,11 +20,11 @@ def listed(story, states=(), after=0, limit=10):
 
 def test_what_is_submitted_is_listed_and_counted_as_it_stands(story):
     story.draft(who="resident03")
-    assert (listed(story), page_queries.counts(story.cycle_id)) == ([], {})
+    assert (listed(story), proposals.counts(story.cycle_id)) == ([], {})
     first = story.seconded().code
-    assert page_queries.counts(story.cycle_id) == {"seconded": 1}
+    assert proposals.counts(story.cycle_id) == {"seconded": 1}
     second = story.submitted(who="resident02").code
-    assert page_queries.counts(story.cycle_id) == {"seconded": 1, "submitted": 1}
+    assert proposals.counts(story.cycle_id) == {"seconded": 1, "submitted": 1}
     assert listed(story) == [first, second]
     assert listed(story, limit=1) == [first]
     assert listed(story, after=1) == listed(story, ["submitted"]) == [second]

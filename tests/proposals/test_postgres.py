@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from makers.proposals import TEXT, Story
-from micro_projects.proposals.proposal import page_queries
+from micro_projects.compat.legacy import proposals
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.web.transactions import begin_write
@@ -21,7 +21,7 @@ def test_from_draft_to_a_late_approval(story: Story, client: Client) -> None:
         assert client.get(f"/proposals/{proposal.code}{part}").status_code == 200
     assert client.get("/c/FT-LH/2026/proposals?q=x").status_code == 200
     story.pass_days(20)
-    assert len(page_queries.overdue_approvals("QH/", story.now)) == 1
+    assert len(proposals.overdue_approvals("QH/", story.now)) == 1
     ruling = Ruling(True, "12号", date(2026, 6, 1), "")
     with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, ruling, now)

@@ -11,6 +11,7 @@ from sqlalchemy.exc import DBAPIError
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
+from micro_projects.compat.legacy import voting
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import ContentPart, LogEntry, Lot
 from micro_projects.extensions import db
@@ -86,7 +87,7 @@ def test_a_sample_may_be_of_all_who_voted_in_the_largest_community(voting: Story
 def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story) -> None:
     sample = drawn(closed, 4)
     people = list(
-        sample_queries.person_of([row.entry_id for row in sample_queries.asked(sample.id)]).values()
+        voting.samples_person_of([row.entry_id for row in sample_queries.asked(sample.id)]).values()
     )
     logins = {closed.actor(f"resident{n:02d}").id: f"resident{n:02d}" for n in range(1, 24)}
     first, second = logins[people[0]], logins[people[1]]
@@ -180,7 +181,7 @@ def test_pages_show_figures_to_all_and_the_drawn_to_the_auditor_only(
     assert client.get(f"{address}/1").status_code == 403
     assert "没有要您回答的" in client.get(f"/rounds/{closed.round.code}/asked").get_data(as_text=True)
     drawn_ = {row.entry_id for row in sample_queries.asked(sample.id)}
-    person = next(iter(sample_queries.person_of(list(drawn_)).values()))
+    person = next(iter(voting.samples_person_of(list(drawn_)).values()))
     login = next(f"resident{n:02d}" for n in range(1, 24) if closed.actor(f"resident{n:02d}").id == person)
     sign_in(login)
     assert client.get(f"/rounds/{closed.round.code}/asked").status_code == 200

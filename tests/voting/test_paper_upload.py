@@ -10,6 +10,7 @@ from typing import Any
 import openpyxl
 import pytest
 
+from micro_projects.compat.legacy import voting
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.entry import actions as entry_actions
@@ -39,7 +40,7 @@ def xlsx(*rows: tuple[Any, ...]) -> bytes:
 
 def refused(data: bytes) -> str:
     with pytest.raises(Refused) as no:
-        paper_table.rows(data)
+        voting.rows(data)
     return no.value.refusal.code
 
 
@@ -56,7 +57,7 @@ def repacked(data: bytes, **members: bytes) -> bytes:
 
 
 def test_cells_of_a_spreadsheet_are_text_numbers_or_a_fault() -> None:
-    rows, faults = paper_table.rows(
+    rows, faults = voting.rows(
         xlsx(
             ("票号", "选择"),
             (12345678, 3),
@@ -73,8 +74,8 @@ def test_cells_of_a_spreadsheet_are_text_numbers_or_a_fault() -> None:
         (3, "1234 5678", "3 7"),
     ]
     assert [fault.line for fault in faults] == [5, 6, 7, 8]
-    assert "公式" in paper_table.rows(xlsx(("票号", "选择"), ("12345678", "=1+1")))[1][0].why
-    rows, faults = paper_table.rows("票号,选择\n12345678,3 7\n12345678,=1+1\n".encode("gb18030"))
+    assert "公式" in voting.rows(xlsx(("票号", "选择"), ("12345678", "=1+1")))[1][0].why
+    rows, faults = voting.rows("票号,选择\n12345678,3 7\n12345678,=1+1\n".encode("gb18030"))
     assert ([row.line for row in rows], [fault.line for fault in faults]) == ([2], [3])
 
 
@@ -94,9 +95,9 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
         b"<xf/>" * 200_000 + b"</cellXfs></styleSheet>"
     )  # a file of 6 KB that some readers take five seconds for
     styled = repacked(good, **{"xl/styles.xml": styles})
-    assert len(paper_table.rows(styled)[0]) == 1
+    assert len(voting.rows(styled)[0]) == 1
     with at_most(100_000):
-        paper_table.rows(styled)
+        voting.rows(styled)
     assert refused(b"PK\x03\x04 and then nothing") == "not_a_table"
     assert refused(b"\x00" * 100) == "not_csv"
     assert refused(b"x" * (paper_table.LARGEST + 1)) == "table_too_big"

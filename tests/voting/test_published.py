@@ -13,6 +13,7 @@ from flask.testing import FlaskClient
 from pabulib.checker import Checker
 
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy.voting import import_round
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import commands
 from micro_projects.voting.counting import Rule, Ties, count
@@ -22,7 +23,6 @@ from micro_projects.voting.counting.pabulib import reading as pabulib
 from micro_projects.voting.counting.round_json import Record, write_json
 from micro_projects.voting.opening import explaining, import_actions, import_chain
 from micro_projects.voting.opening import queries as count_queries
-from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round

@@ -10,11 +10,11 @@ from random import Random
 import pytest
 from werkzeug.test import TestResponse
 
+from micro_projects.compat.legacy.voting import import_round
 from micro_projects.voting.counting import count, explain
 from micro_projects.voting.groups import actions as group_actions
 from micro_projects.voting.opening import explaining
 from micro_projects.voting.opening import queries as count_queries
-from micro_projects.voting.opening.import_actions import import_round
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import voids

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from makers.objecting import Objecting
+from micro_projects.compat.legacy import proposals as legacy_proposals
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.proposal import queries as proposals
 from support import voids
 from support.plain_sql import refused
@@ -45,7 +45,7 @@ def overdue(story: Story, code: str) -> tuple[int, int]:
     """How often that was disclosed, and whether the home page says it."""
     proposal = proposals.by_code(code)
     said = sum(entry.kind == "proposal.overdue" for entry in entries_of(proposal.ref))
-    return said, len(page_queries.overdue_approvals(proposal.path, story.clock.now()))
+    return said, len(legacy_proposals.overdue_approvals(proposal.path, story.clock.now()))
 
 
 def test_the_void_rounds_notice_lets_nothing_be_approved_or_overdue(year: Story) -> None:

@@ -5,6 +5,7 @@ from collections.abc import Callable
 import pytest
 from sqlalchemy import event
 
+from micro_projects.compat.legacy import supervision
 from micro_projects.disclosure.open_data.feeds import sitemap_queries
 from micro_projects.execution.bank import desk_queries
 from micro_projects.extensions import db
@@ -58,5 +59,5 @@ def test_the_flags_begin_with_the_last_hours_the_newest_quotations_and_the_denie
 
 
 def test_the_flags_count_the_marks_of_a_round_without_sorting_them():
-    steps = plan(lambda: flag_queries.channels(["QH/"]))
+    steps = plan(lambda: supervision.channels(["QH/"]))
     assert "GROUP BY" not in steps.partition("UNION ALL")[0]

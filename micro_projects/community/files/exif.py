@@ -5,10 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 from datetime import datetime
-from typing import IO, Any, NamedTuple
+from typing import Any, NamedTuple
 
-from micro_projects.community.files import decoding, rules
-from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 
 MICRO = 1_000_000
@@ -22,16 +20,6 @@ class Told(NamedTuple):
 
 
 NOTHING = Told()
-
-
-def told(stream: IO[bytes]) -> Told:
-    """What the photo in `stream` says; nothing for what is no photo. The stream is left where it began."""
-    try:
-        return parse_tags(decoding.read_exif(stream.read(rules.MOST_BYTES)))
-    except Refused:
-        return NOTHING
-    finally:
-        stream.seek(0)
 
 
 def parse_tags(tags: Mapping[str, Any]) -> Told:

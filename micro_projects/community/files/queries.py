@@ -105,14 +105,6 @@ def _by_ids(ids: list[int]) -> Select[File]:
     return select(File).where(File.id.in_(ids))
 
 
-def of_subject(subject_id: int, *, public_only: bool = True) -> Sequence[File]:
-    """A subject's files, oldest first."""
-    query = select(File).where(File.subject_id == subject_id)
-    if public_only:
-        query = query.where(File.public)
-    return db.session.scalars(query.order_by(File.id)).all()
-
-
 def body(row: File) -> bytes:
     """Its bytes (a photo's largest picture), for attaching to a disclosure: `disclose(attachments=…)`."""
     return storage.read(row.token, part_name(row))

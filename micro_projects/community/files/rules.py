@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from micro_projects.kernel.refusal import N_, Refusal
 
 MOST_BYTES = 12 * 1024 * 1024
@@ -48,8 +46,6 @@ DECODER_FAILED = Refusal(
     N_("请把照片缩小或截图后重新上传；如果仍然失败，请联系社区工作人员。"),
     422,
 )
-HEIC = replace(NOT_A_PHOTO, code="heic")
-"""For programs of the first release, which refused such photos."""
 NOT_A_DOCUMENT = Refusal(
     "not_a_document",
     N_("这个文件不是完整的 PDF 文档。"),

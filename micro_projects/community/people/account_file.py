@@ -37,14 +37,10 @@ TABLE = Table(
     ),
     most=20_000,
 )
-SAMPLE = TABLE.sample
 
 TURN = 2
 """Lines that one act takes: everybody else waits some 4 ms for each."""
 
-COLUMNS = TABLE.headings
-NEEDED = ("name", "login", "role", "place", "from")
-"""For rows that `tables.rows` reads, whose days are texts."""
 
 _NAME = N_("姓名是空的或太长。")
 _DAY = N_("日期要写成 2026-03-02 这样。")

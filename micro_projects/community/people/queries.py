@@ -368,7 +368,3 @@ def rolls_of(person_ids: Sequence[int]) -> dict[int, tuple[int, str]]:
         )
         there |= {row[0]: (row[1], row[2]) for row in db.session.execute(query)}
     return there
-
-
-Held, held_in = RoleTerm, terms_in
-"""Its name in the first release."""

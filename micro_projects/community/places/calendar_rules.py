@@ -7,7 +7,7 @@ after it. What rests on a year the calendar lacks, or holds only provisionally, 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
@@ -87,22 +87,6 @@ def notice_period(posted_at: datetime, days: int, calendar: Calendar) -> Period:
         provisional=_rests_on_provisional(posted + DAY, unconfirmed, calendar),
         first_day=first,
         last_day=last,
-    )
-
-
-def never_shorter(kept: Period, fresh: Period) -> Period:
-    """`kept` after a disclosed calendar change gave `fresh`: each end the later of the two.
-
-    ValueError when they are not of one posting.
-    """
-    if kept.starts != fresh.starts:
-        raise ValueError("two periods of different notices")
-    return replace(
-        fresh,
-        ends=max(kept.ends, fresh.ends),
-        gate_confirmed=max(kept.gate_confirmed, fresh.gate_confirmed),
-        gate_unconfirmed=max(kept.gate_unconfirmed, fresh.gate_unconfirmed),
-        last_day=max(kept.last_day, fresh.last_day),
     )
 
 

@@ -8,8 +8,6 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
 
-LEVELS = ("district", "subdistrict", "community", "grid")
-
 
 class Place(Base):
     """A node of the tree; `path` is its codes from the top, each followed by a slash."""

@@ -2,14 +2,81 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from datetime import datetime
 from typing import Any
+
+from sqlalchemy import or_, select
 
 from micro_projects.cycles import pack_table
 from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure.log.drawing import ordered
+from micro_projects.disclosure.log.models import Log, LogEntry, Lot
+from micro_projects.disclosure.notices.page_queries import with_nodes
+from micro_projects.disclosure.objections.holds import of_subject, shown
+from micro_projects.disclosure.sheets.queries import newest
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.lot import Draw
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tlog import merkle
 
 
 def pack_lines(facts: Mapping[str, Any]) -> list[Any]:
     """C1's rules line by line; pages show them in groups (`cycles.pack_table.parts`)."""
     pack = facts.get("pack")
     return pack_table.lines(Pack.said(pack), frozenset(pack)) if pack else []
+
+
+# From disclosure.log.drawing
+
+
+def order(lot: Lot) -> Draw:
+    """Who comes when. Population, root and number are frozen, so no lock is needed."""
+    return ordered(lot).draw
+
+
+# From disclosure.notices.page_queries
+
+
+def logs() -> Sequence[Log]:
+    """Every log, oldest first."""
+    return db.session.scalars(select(Log).order_by(Log.id)).all()
+
+
+def corrections(entry: LogEntry) -> tuple[LogEntry | None, Sequence[LogEntry]]:
+    """The entry this one corrects, and those that correct it, in one statement."""
+    either = LogEntry.supersedes == entry.index
+    if entry.supersedes is not None:
+        either = or_(either, LogEntry.index == entry.supersedes)
+    query = select(LogEntry).where(LogEntry.log_id == entry.log_id, either).order_by(LogEntry.index)
+    rows = db.session.scalars(query).all()
+    before = next((row for row in rows if row.index == entry.supersedes), None)
+    return before, [row for row in rows if row.supersedes == entry.index]
+
+
+def root(log_id: int, size: int) -> bytes:
+    """The root of a log's first `size` entries."""
+    return with_nodes(log_id, lambda read: merkle.root(size, read))
+
+
+# From disclosure.objections.holds
+
+
+def part(proposal: Any, actor: Actor | None, now: datetime) -> str:
+    """The words for a proposal's page, where only the proposal is at hand."""
+    return shown(of_subject(proposal.id).objections)
+
+
+# From disclosure.periods.actions
+
+BEFORE = N_("公示%(notice)s到期时没有登记在张贴，截止时间由%(before)s顺延到%(ends)s，由社区工作者补贴。")
+"""As entries of earlier versions say it; the log is read in English too."""
+
+
+# From disclosure.sheets.queries
+
+
+def newest_notice() -> int:
+    """The id of the newest notice; 0 when there is none."""
+    return newest()[0]

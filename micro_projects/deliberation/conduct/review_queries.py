@@ -6,14 +6,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from sqlalchemy import exists, func, or_, select
+from sqlalchemy import exists, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.people import queries as people
 from micro_projects.deliberation.conduct import rules
 from micro_projects.deliberation.conduct.models import (
     Contribution,
-    HiddenReading,
     Report,
     WordsAppeal,
     WordsDecision,
@@ -112,12 +111,6 @@ def decisions(review_id: int) -> dict[bool, WordsDecision]:
 def appeal(review_id: int) -> WordsAppeal | None:
     """The author's appeal."""
     return db.session.get(WordsAppeal, review_id)
-
-
-def readings(review_id: int) -> int:
-    """How often somebody looked at the hidden words."""
-    query = select(func.count()).where(HiddenReading.review_id == review_id)
-    return db.session.scalar(query) or 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -99,12 +99,6 @@ def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
     vote_effects.void_about_each(by, [one.id for one in proposals], now)
 
 
-def proposal_moved(proposal: Any, act: str, now: datetime) -> None:
-    """The same of one, by whoever took its step."""
-    if act == "return":
-        vote_effects.void_about(queries.who_took(proposal.ref, "proposal.return"), proposal.id, now)
-
-
 def lot_wanted() -> ColumnElement[bool]:
     """Until the minutes stand, or their signers are drawn anew."""
     return exists().where(

@@ -98,12 +98,6 @@ def statements(conversation_id: int) -> list[Statement]:
     return list(db.session.scalars(query.order_by(Statement.number)))
 
 
-def statement(conversation_id: int, number: int) -> Statement:
-    """One of them, hidden or not; refused (404) when there is none."""
-    query = select(Statement).where(Statement.conversation_id == conversation_id, Statement.number == number)
-    return require_found(db.session.scalar(query), rules.NO_STATEMENT)
-
-
 def ids_of(conversation_id: int, numbers: Sequence[int]) -> dict[int, int]:
     """By number, the ids of those statements that there are, hidden or not."""
     query = select(Statement.number, Statement.id).where(Statement.conversation_id == conversation_id)

@@ -69,11 +69,6 @@ def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
             _finish(by, lot, drawn, now)
 
 
-def order(lot: Lot) -> Draw:
-    """Who comes when. Population, root and number are frozen, so no lock is needed."""
-    return ordered(lot).draw
-
-
 def ordered(lot: Lot) -> Ordered:
     """The same, with whose the codes are."""
     assert lot.number is not None

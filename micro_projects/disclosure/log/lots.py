@@ -11,7 +11,6 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.db import bulk
 from micro_projects.disclosure.log import disclosing, drawing, queries, rules
-from micro_projects.disclosure.log.drawing import DRAWN as DRAWN  # where other programs look for it
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db

@@ -217,11 +217,6 @@ def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) 
     )
 
 
-def logs() -> Sequence[Log]:
-    """Every log, oldest first."""
-    return db.session.scalars(select(Log).order_by(Log.id)).all()
-
-
 def log(code: str) -> Log:
     """The log of that code; refused (404) when there is none."""
     row: Log | None = db.session.scalars(*_log(code)).first()
@@ -278,17 +273,6 @@ def _leaf(log_code: str, index: int) -> Executable:
     )
 
 
-def corrections(entry: LogEntry) -> tuple[LogEntry | None, Sequence[LogEntry]]:
-    """The entry this one corrects, and those that correct it, in one statement."""
-    either = LogEntry.supersedes == entry.index
-    if entry.supersedes is not None:
-        either = or_(either, LogEntry.index == entry.supersedes)
-    query = select(LogEntry).where(LogEntry.log_id == entry.log_id, either).order_by(LogEntry.index)
-    rows = db.session.scalars(query).all()
-    before = next((row for row in rows if row.index == entry.supersedes), None)
-    return before, [row for row in rows if row.supersedes == entry.index]
-
-
 def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     """Run a tree function over stored nodes with one statement: a dry run tells which it reads."""
     wanted: list[tuple[int, int]] = []
@@ -309,11 +293,6 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     query = select(LogNode.level, LogNode.index, LogNode.hash).where(or_(false(), *each))
     nodes = {(row[0], row[1]): row[2] for row in db.session.execute(query)} if wanted else {}
     return work(lambda level, index: nodes[level, index])
-
-
-def root(log_id: int, size: int) -> bytes:
-    """The root of a log's first `size` entries."""
-    return with_nodes(log_id, lambda read: merkle.root(size, read))
 
 
 class LotPage(NamedTuple):

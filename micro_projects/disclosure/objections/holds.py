@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from flask import render_template
 from markupsafe import Markup
@@ -15,7 +14,6 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import rules as objection_rules
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import Actor
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 
@@ -71,11 +69,6 @@ def who(objection: Objection) -> Sentence:
     office = build_message(objection_rules.OFFICES[objection.office])
     facts = {"due": objection.due_at} | ({} if objection.state == "rejected" else {"office": office})
     return build_message(objection_rules.WAITS_FOR[objection.state], **facts)
-
-
-def part(proposal: Any, actor: Actor | None, now: datetime) -> str:
-    """The words for a proposal's page, where only the proposal is at hand."""
-    return shown(of_subject(proposal.id).objections)
 
 
 def shown(objections: Sequence[Objection]) -> Markup:

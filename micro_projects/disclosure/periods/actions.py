@@ -38,9 +38,6 @@ WHY = {
     "calendar": N_("公示%(notice)s期间有工作日改为放假，截止时间由%(before)s顺延到%(ends)s。"),
 }
 
-BEFORE = N_("公示%(notice)s到期时没有登记在张贴，截止时间由%(before)s顺延到%(ends)s，由社区工作者补贴。")
-"""As entries of earlier versions say it; the log is read in English too."""
-
 
 def after_outage(by: Actor, notice: Notice, outage: Outage, now: datetime) -> None:
     """The clock: an outage took part of the period; each working day it touched is added."""

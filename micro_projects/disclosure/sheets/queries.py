@@ -40,11 +40,6 @@ def newest() -> tuple[int, int]:
     return row[0] or 0, row[1] or 0
 
 
-def newest_notice() -> int:
-    """The id of the newest notice; 0 when there is none."""
-    return newest()[0]
-
-
 def edition(notice_id: int) -> int:
     """How often a notice's period has been made longer."""
     query = select(func.count()).select_from(NoticeExtension).where(NoticeExtension.notice_id == notice_id)

@@ -86,14 +86,6 @@ def other_firms(project_id: int) -> Sequence[Contractor]:
     return db.session.scalars(query.order_by(Contractor.name)).all()
 
 
-def asked(mending_id: int) -> Money:
-    """What was asked for a mending and neither returned nor reversed."""
-    query = select(func.sum(PaymentRequest.amount)).where(
-        PaymentRequest.mending_id == mending_id, PaymentRequest.state.not_in(VOID_PAYMENTS)
-    )
-    return db.session.scalar(query) or ZERO
-
-
 def of_firm(project_id: int, contractor_id: int) -> Sequence[Mending]:
     """What a firm mends in a project in the contractor's place."""
     query = select(Mending).where(Mending.project_id == project_id, Mending.contractor_id == contractor_id)

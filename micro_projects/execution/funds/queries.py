@@ -378,7 +378,3 @@ def all_of(subject_id: int) -> Sequence[Line]:
         Line(*row)
         for row in db.session.execute(_lines().where(Posting.subject_id == subject_id).order_by(Posting.id))
     ]
-
-
-held = balances_by_kind
-"""Its name in the first release."""

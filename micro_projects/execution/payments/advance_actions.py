@@ -22,8 +22,6 @@ from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
-CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没有挣得的预付款%(amount)s。")
-"""As entries made earlier say it."""
 CAME_BACK_UNDER = N_(
     "项目%(code)s“%(title)s”：换下的承接单位（合同%(number)s）退回没有挣得的预付款%(amount)s。"
 )

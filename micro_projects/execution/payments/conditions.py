@@ -138,11 +138,6 @@ def advance_left(contract: Contract) -> Money:
     return max(most - queries.requested(contract.id, "advance"), ZERO)
 
 
-def left_to_ask(contract: Contract) -> Money:
-    """What a firm whose contract ended may still ask for: its verified work, with its share of the advance."""
-    return advance_left(contract) + Money.sum(left for _, left in payment_queries.payables(contract.id))
-
-
 def is_alone(project: Project, contract: Contract) -> bool:
     """Whether a firm's money waits for nothing but that it asks: it was replaced, or the project is over."""
     return contract.ended_at is not None or claims.is_over(project)

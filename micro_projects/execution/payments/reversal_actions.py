@@ -76,8 +76,6 @@ REVERSED_KEPT = N_("项目%(code)s“%(title)s”第%(number)d号付款%(amount)
 REVERSED_UNEARNED = N_(
     "项目%(code)s“%(title)s”第%(number)d号付款%(amount)s被银行退回，已冲回；合同已经提前结束，其中没有挣得的%(unearned)s不再付。"
 )
-TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再付，退回年度资金。")
-"""As entries made earlier say it."""
 TO_SOURCES = N_("项目%(code)s“%(title)s”冲回的款里，%(amount)s不用再付，退回出钱的各方。")
 
 

@@ -89,10 +89,6 @@ TO_MEND = N_("请您的单位代修项目“%(title)s”的缺陷，费用最多
 MENDING_LAPSED = N_("您的单位%(days)d天没有为项目“%(title)s”的代修请款，这笔费用不再从质保金里留出。")
 MENDED_BY_OTHERS = N_("项目“%(title)s”的缺陷没有按期修好，改由别的单位代修，费用最多%(amount)s，从质保金扣。")
 ALL_APART = N_("项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都要回避：请管理员再登记一位。")
-ALL_APART_BEFORE = N_(
-    "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
-)
-"""Sent no more; the letters that hold it are still read in English."""
 OVERDUE = N_("项目“%(title)s”有一步已逾期，由%(holder)s办理，请督促。")
 
 

@@ -26,12 +26,6 @@ BETWEEN = re.compile(r"[\s、，,；;/]+")
 LIKE = 0.5
 """The share of a name's pairs of characters that words must hold to mean it."""
 
-NO_LIST = Refusal(
-    "no_list_yet",
-    N_("这里还没有公布清单。"),
-    N_("急事请打社区电话；身边的事照样可以反映，由社区分派。"),
-    404,
-)
 NO_LINE = Refusal("no_list_line", N_("清单里没有这一项。"), N_("请回到清单查找。"), 404)
 TAKEN_OFF = Refusal("list_line_taken_off", N_("这项服务已经撤下，不能再评价。"), N_("请回到清单查找。"))
 NOT_FOR_YOU = Refusal(

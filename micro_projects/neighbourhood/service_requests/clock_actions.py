@@ -23,11 +23,6 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 
-def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
-    """Not answered in time: disclosed with the office that let it lie, and given to the next."""
-    note_all_overdue(by, [matter], now)
-
-
 def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> None:
     """The same for all that one office let lie of one duty in one place, due at the same moment."""
     require(matters, rules.NOT_DUE)

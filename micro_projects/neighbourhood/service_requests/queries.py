@@ -322,12 +322,6 @@ def _firms(person_id: int) -> Select[int]:
     return select(Contractor.id).where(Contractor.person_id == person_id)
 
 
-def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
-    """Answered matters whose reporter has not said yet whether they are solved."""
-    query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
-    return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
-
-
 def unseen() -> ColumnElement[bool]:
     """That a matter has words from somebody without an account that nobody looked at, or hid."""
     turns = select(MatterTurn.matter_id).where(

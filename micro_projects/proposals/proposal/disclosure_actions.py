@@ -44,11 +44,6 @@ D1_TEXT = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
     "公示期内，对通过初审的任何一件或对程序，都可以提出异议。"
 )
-D1_BEFORE = N_(
-    "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
-    "公示期内，对其中任何一件或对程序，都可以提出异议。"
-)
-"""As entries of earlier versions say it; the log is read in English too."""
 SUPPLEMENT = {
     "readmitted": N_("补充公示：提案%(code)s《%(title)s》申诉成立，恢复为通过初审，公示期满后进入商议。"),
     "fact": N_("补充公示：提案%(code)s《%(title)s》的公示内容有误，现予更正，公示期重新计算。"),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
 from flask_babel import gettext as _
@@ -40,11 +39,6 @@ from micro_projects.web.forms import (
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
     """The two answers of a decision."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
-
-
-def one_of(words: Mapping[str, str], none: Any) -> list[SelectChoice]:
-    """The codes of a list, after the one that says none applies."""
-    return [SelectChoice("", none), *(SelectChoice(code, _l(word)) for code, word in words.items())]
 
 
 class _Written(Form):

@@ -31,10 +31,6 @@ APPEALED = N_(
     "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
     "扣除回避后议事会应到不足五人的，由街道代为决定。"
 )
-APPEALED_BEFORE = N_(
-    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
-)
-"""As letters of earlier versions say it; they are read in English too."""
 APPEAL_PASSED_ON = N_(
     "您对提案《%(title)s》初审的申诉，因议事会扣除回避后应到不足五人，改由街道在%(until)s前代为决定。"
 )
@@ -69,8 +65,6 @@ ASK_COMES_AFTER_DISTRICT = N_(
 ASK_LONGER = N_("系统曾经无法访问，议事会把提案《%(title)s》提请区里复议的期限顺延到%(until)s。")
 URGENT = N_("“%(title)s”等不到投票，街道已按应急立项。下次议事会要决定是否追认，请先看一看。")
 CARRIED = N_("“%(title)s”按应急立项，由您经办。公示期满以后开工，请先准备好。")
-CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
-"""As letters of earlier versions say it; they are read in English too."""
 RATIFIED = N_("议事会追认了应急立项“%(title)s”。")
 NOT_RATIFIED = N_("议事会没有追认应急立项“%(title)s”；本年度不能再按应急立项。")
 BY_OFFICE = {

@@ -38,9 +38,9 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
 from micro_projects.proposals.listing.models import ProposalNumber
-from micro_projects.proposals.listing.queries import STOPPED, select_counts
+from micro_projects.proposals.listing.queries import STOPPED
 from micro_projects.proposals.photos import queries as photos
-from micro_projects.proposals.proposal import deferral_queries, lost_days, owed_queries, rules
+from micro_projects.proposals.proposal import deferral_queries, lost_days, rules
 from micro_projects.proposals.proposal.author_queries import (
     select_housemates,
     select_written,
@@ -73,15 +73,6 @@ def phase_start(cycle_id: int, name: str) -> datetime:
 @built_once
 def _phase_start(cycle_id: int, name: str) -> Select[datetime]:
     return select(Phase.starts_at).where(Phase.cycle_id == cycle_id, Phase.name == name)
-
-
-def released_at(proposal_id: int, notice_id: int) -> datetime | None:
-    """When a notice let a proposal go on."""
-    return db.session.scalar(
-        select(NoticeSubject.released_at).where(
-            NoticeSubject.notice_id == notice_id, NoticeSubject.subject_id == proposal_id
-        )
-    )
 
 
 def authors(proposal_id: int) -> set[int]:
@@ -143,11 +134,6 @@ class Line(NamedTuple):
     """The token of its first picture."""
 
 
-def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
-    """A person's own proposals, the newest first: one statement."""
-    return [proposal for proposal, _stopped in newest_and_stopped(person_id, most)]
-
-
 def newest_and_stopped(person_id: int, most: int = 10) -> Sequence[tuple[Proposal, bool]]:
     """The same, each with whether it is an urgent order that an objection stopped."""
     return [(row[0], bool(row[1])) for row in db.session.execute(*_newest_of(person_id, most))]
@@ -201,14 +187,6 @@ def _listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
         .order_by(ProposalNumber.number)
         .limit(limit)
     )
-
-
-def counts(cycle_id: int) -> dict[str, int]:
-    """How many submitted proposals of a cycle are in each state: one statement."""
-    return {row[0]: row[1] for row in db.session.execute(*_counts(cycle_id))}
-
-
-_counts = built_once(select_counts)
 
 
 @unpacks_until("seconded")
@@ -393,8 +371,3 @@ def next_cycle(place_id: int, after_year: int) -> Cycle | None:
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.place_id == place_id, Cycle.year > after_year, Cycle.state == "open")
     return db.session.scalar(query.order_by(Cycle.year).limit(1))
-
-
-def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime]]:
-    """Selected proposals below a path whose approval was disclosed as overdue."""
-    return owed_queries.owed(path, now).approvals

@@ -22,7 +22,6 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import (
-    Decision,
     DisclosedText,
     Proposal,
     ProposalDraft,
@@ -307,12 +306,6 @@ def never_rewritten(proposal_id: int) -> bool:
     """Whether an upheld objection asked for a new version that did not come, in whatever state it is now."""
     owed = exists().where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
     return bool(db.session.scalar(select(owed)))
-
-
-def decisions(proposal_id: int) -> Sequence[Decision]:
-    """The decisions on what was resolved, oldest first."""
-    query = select(Decision).where(Decision.proposal_id == proposal_id)
-    return db.session.scalars(query.order_by(Decision.id)).all()
 
 
 def seconding_until(cycle: Cycle) -> datetime:

@@ -267,7 +267,3 @@ def first_sentence(
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
     return said(Sentence(text, needed))
-
-
-Doors, doors = OpenActs, open_acts
-"""Their names in the first release."""

@@ -32,11 +32,6 @@ ORDERED = N_(
     "《%(title)s》等不到投票，街道按应急立项，编号%(code)s，从应急预备金里最多花%(estimate)s。"
     "公示期满，没有成立的异议就开工；议事会下次会议决定是否追认。"
 )
-ORDERED_BEFORE = N_(
-    "《%(title)s》等不到投票，街道按应急立项，编号%(code)s，从应急预备金里最多花%(estimate)s。"
-    "公示一天，没有成立的异议就开工；议事会下次会议决定是否追认。"
-)
-"""As notices of earlier versions say it; they are read in English too."""
 
 
 def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, matter: int) -> Proposal:

@@ -126,11 +126,6 @@ def samples(audit_id: int) -> Sequence[AuditSample]:
     return db.session.scalars(query.order_by(AuditSample.number)).all()
 
 
-def sample(audit_id: int, number: int) -> AuditSample:
-    """One of them; refused (404) when there is none."""
-    return require_found(db.session.get(AuditSample, (audit_id, number)), rules.NO_SAMPLE)
-
-
 def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
     """What was drawn, in the order drawn; of one sample or of all."""
     query = select(AuditItem).where(AuditItem.audit_id == audit_id)

@@ -39,7 +39,3 @@ class Written(Answer):
         description=_l("问卷右上角的编号；没有问卷的，填居民的证件号码、手机号或名册编号。"),
         filters=[to_half_width],
     )
-
-
-class Plain(Form):
-    """A button of its own."""

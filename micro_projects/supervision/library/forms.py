@@ -47,7 +47,3 @@ class Lesson(Form):
         if not self.quantity.data:
             return None
         return Measure(self.what.data, self.unit.data, int(self.quantity.data * 1000))
-
-
-class Plain(Form):
-    """A button of its own."""

@@ -77,13 +77,6 @@ REVIEWERS = {"raiser": N_("提出人"), **RAISED_AS, "supervisor": N_("在任的
 """Who looks at an answer."""
 TAKE_OVER = ("affairs", "auditor")
 """The first of these in office does, when nobody is left in the seat or office that a finding was raised in."""
-LEFT = {
-    "resigned": N_("本人辞任"),
-    "silent": N_("逾期没有会签，由下一位接替"),
-    "conflict": N_("出现利害关系"),
-    "office": N_("任职有变动"),
-    "finished": N_("项目已经了结"),
-}
 
 NO_CALL = Refusal(
     "no_call", N_("这个项目还没有开始征集监督员。"), N_("项目立项并预留资金后，系统会自动开始征集。"), 404

@@ -89,7 +89,3 @@ def _imported(source: bytes, name: str) -> Iterator[str]:
             assert node.module is not None
             yield node.module
             yield from (f"{node.module}.{one.name}" for one in node.names)
-
-
-HOUSE = PACKAGE
-"""Its name in the first release."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 import click
 
@@ -25,18 +24,6 @@ TIES = N_("影响结果的并列：")
 NOTES = N_("读文件时发现：")
 REASONS = N_("逐项说明：")
 UNREADABLE, REFUSED = 2, 1
-
-
-def tally(
-    path: str | Path, rule: str | None = None, ties: str | None = None, budget: str | int | None = None
-) -> dict[str, Any]:
-    """Count the file at `path`; the result is plain and ready for JSON. Refused: the file cannot be opened or
-    read, the rule or tie rule is unknown, the budget no number.
-
-    Keys: rule, budget, ballots, votes, scores, winners (in the order of funding), spent, ties,
-    explanations; and notes, where it says what was odd and when `greedy` stands in for an unknown rule.
-    """
-    return as_json(count_file(file_bytes(Path(path)), rule, ties, budget))
 
 
 @click.command("tally")

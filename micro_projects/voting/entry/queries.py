@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -67,33 +67,6 @@ def entries(round_id: int, digits: str) -> Sequence[PaperEntry]:
         PaperEntry.round_id == round_id, PaperEntry.serial == digits, PaperEntry.undone_at.is_(None)
     )
     return db.session.scalars(query.order_by(PaperEntry.id)).all()
-
-
-def entered_by(round_id: int, serials: Sequence[str]) -> Mapping[str, list[int]]:
-    """Who has read each of these ballots: one statement for each 500."""
-    found: dict[str, list[int]] = {}
-    for start in range(0, len(serials), 500):
-        query = select(PaperEntry.serial, PaperEntry.by_id).where(
-            PaperEntry.round_id == round_id,
-            PaperEntry.serial.in_(serials[start : start + 500]),
-            PaperEntry.undone_at.is_(None),
-        )
-        for one, by_id in db.session.execute(query):
-            found.setdefault(one, []).append(by_id)
-    return found
-
-
-def known(round_id: int, serials: Sequence[str]) -> dict[str, bool]:
-    """Which of these serials are of the round, and whether each was cancelled: one statement for each 500."""
-    found: dict[str, bool] = {}
-    for start in range(0, len(serials), 500):
-        query = select(PaperSerial.serial, PaperSerial.cancelled).where(
-            PaperSerial.round_id == round_id,
-            PaperSerial.serial.in_(serials[start : start + 500]),
-            PaperSerial.run_id.is_(None),
-        )
-        found |= {row[0]: row[1] for row in db.session.execute(query)}
-    return found
 
 
 class Sheets(NamedTuple):

@@ -16,7 +16,6 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.tables import Column, Kind, Read, Table, kinds, read, read_workbook
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import TOO_MANY_ROWS
-from micro_projects.tables.rows import Fault, Row
 from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
 from micro_projects.tables.spreadsheet import MEMBERS, SMALL, TOO_MUCH, UNPACKED
 from micro_projects.tables.workbook import Value
@@ -113,8 +112,6 @@ BALLOTS = Table(
     strict=True,
 )
 SAMPLE = BALLOTS.sample
-COLUMNS = BALLOTS.headings
-COLUMNS_READ = len(COLUMNS)
 
 
 def table(data: bytes, told: Mapping[str, str] | None = None) -> Read:
@@ -127,9 +124,3 @@ def table(data: bytes, told: Mapping[str, str] | None = None) -> Read:
         numbered = [name for name in refused.facts.get("headings", ()) if re.search(r"\d", name)]
         require(len(numbered) < 2, FOR_EACH)
         raise
-
-
-def rows(data: bytes) -> tuple[list[Row], list[Fault]]:
-    """Every line with something in it, and the lines that cannot be read at all."""
-    found = table(data)
-    return found.rows, found.faults

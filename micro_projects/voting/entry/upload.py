@@ -19,7 +19,6 @@ from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.import_feedback import ImportPreview, build_preview
-from micro_projects.web.import_feedback import fault as fault_said
 
 _TWICE = N_("票号和第%(other)d行重复。")
 
@@ -94,7 +93,3 @@ def _with_good_serials(
 
 def _fault(row: Row, no: Refusal, facts: dict[str, object]) -> Fault:
     return Fault(row.line, translate_refusal(no, facts)[0])
-
-
-said = fault_said
-"""A fault as one line: where and why."""

@@ -24,8 +24,6 @@ from micro_projects.voting.keepers.queries import Seat
 from micro_projects.voting.rounds import pages
 from micro_projects.voting.rounds.models import Round
 
-COLUMNS = 3
-
 
 @dataclass(frozen=True, slots=True)
 class Page:

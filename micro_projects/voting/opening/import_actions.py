@@ -13,7 +13,6 @@ from typing import Any
 from unicodedata import is_normalized
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.compat.keywords import renamed
 from micro_projects.extensions import db
@@ -32,11 +31,9 @@ from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.ties import TieRule
 from micro_projects.voting.counting.why.explain import Report
 from micro_projects.voting.freezing import terms as frozen_terms
-from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.models import Round, RoundProject
-from micro_projects.voting.rounds.record_content import Content
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import permit
 from micro_projects.web.converters import parse_integer
@@ -45,14 +42,6 @@ from micro_projects.web.formatting import ZONE
 IMPORTED = N_("导入已公布的投票%(title)s：选票%(ballots)d张，项目%(projects)d个，按规则%(rule)s重新计票。")
 _DAY = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(\d{4})")
 _MOST_CENTS = 10**14
-
-
-def import_round(path: str | Path, community: str, by: Actor, now: datetime) -> Round:
-    """Read, count and store a ``.pb`` file, or a round's JSON, as a counted round of `community`, inside one act.
-
-    Refused when the file cannot be read or counted, or holds an amount that is no whole number of cents.
-    """
-    return bring_in(by, places.place(community), read(path), now)
 
 
 def read(path: str | Path) -> FileCount:
@@ -102,19 +91,6 @@ def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
     )
     found = count(data, terms, Ties(_tie_rule(counted)))
     return Ahead(found, explain(found, report))
-
-
-def bring_in(by: Actor, place: Place, counted: FileCount, now: datetime, found: Ahead | None = None) -> Round:
-    """Store a counted file: list, cast-vote records, tally, allocation, explanations. `found`: by `ahead`."""
-    permit(by, "round.import", place.id, place.path)
-    found = found or ahead(counted)
-    round_ = begin(place, counted, now)
-    ballots = [Content(ballot) for ballot, times in counted.file.ballots for _ in range(times)]
-    count_actions.keep_records(round_, ballots)
-    count_actions.keep_result(round_, found.counted, found.explanations)
-    count_actions.check(round_)
-    show(by, round_, counted, now)
-    return round_
 
 
 def begin(place: Place, counted: FileCount, now: datetime) -> Round:

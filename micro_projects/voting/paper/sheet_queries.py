@@ -61,12 +61,6 @@ def is_any_taken(round_id: int, drawn: Sequence[str]) -> bool:
     return db.session.scalar(taken.limit(1)) is not None
 
 
-def stubs(round_id: int, first: int, last: int) -> Sequence[PaperStub]:
-    """The stubs of a range, in order."""
-    query = select(PaperStub).where(PaperStub.round_id == round_id, PaperStub.number.between(first, last))
-    return db.session.scalars(query.order_by(PaperStub.number)).all()
-
-
 def workers(round_: Round, now: datetime) -> dict[int, str]:
     """Who may answer for sheets: the workers of the community, by id."""
     return {h.person_id: h.name for h in people.holders(round_.path, now, ("worker",))}

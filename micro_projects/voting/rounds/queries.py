@@ -343,11 +343,6 @@ def tie_lot(round_id: int) -> Lot | None:
     return db.session.scalar(query.order_by(Lot.id.desc()).limit(1))
 
 
-def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
-    """Open rounds in which one of these entries may vote and has not, soonest end first."""
-    return db.session.scalars(select_to_vote(entry_ids, now)).all()
-
-
 def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
     """The statement for it."""
     marked = exists().where(RollMark.round_id == Round.id, RollMark.entry_id == RoundVoter.entry_id)

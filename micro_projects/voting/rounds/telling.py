@@ -25,8 +25,6 @@ BEGAN_ON_WEB = N_("%(place)s的居民投票开始了，到%(closes)s为止。可
 BEGAN_WITH_BOOTHS = N_("%(place)s的居民投票开始了，到%(closes)s为止。可以在手机上投，也可以到投票点投。")
 BEGAN_AT_COUNTER = N_("%(place)s的居民投票开始了，到%(closes)s为止。请带身份证到社区窗口投。")
 LAST = N_("%(place)s的居民投票到%(closes)s截止，还没有投的请抓紧。")
-LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投票。")
-"""Letters of the first release say so; a slip of paper must not."""
 RESULT = N_("%(place)s的投票结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
 RESOLVED = N_("%(place)s的议事会表决结果公布了，选出%(winners)d个项目。有不同意见，公示期内可以提出异议。")
 RESOLVED_WITH_OFFICE = N_(

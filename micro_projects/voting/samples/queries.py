@@ -123,12 +123,6 @@ def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
     return apart
 
 
-def person_of(entry_ids: Sequence[int]) -> dict[int, int]:
-    """Whose roll entries these are."""
-    query = select(RollEntry.id, RollEntry.person_id).where(RollEntry.id.in_(entry_ids))
-    return {row[0]: row[1] for row in db.session.execute(query)}
-
-
 def waits(sample: MarkSample, asked: MarkAsked) -> bool:
     """Whether a sample still takes somebody's answer."""
     return sample.reported_at is None and asked.answer in (None, "unreached")

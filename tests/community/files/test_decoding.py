@@ -13,8 +13,9 @@ import pytest
 from PIL import Image
 
 from makers.pictures import picture
-from micro_projects.community.files import decoding, exif
+from micro_projects.community.files import decoding
 from micro_projects.community.files.preparing import prepare
+from micro_projects.compat.legacy import community
 from micro_projects.kernel.refusal import Refused
 
 pytestmark = pytest.mark.integration
@@ -48,7 +49,7 @@ def refusal_of(body):
 def test_the_web_process_opens_no_uploaded_image(inside, monkeypatch):
     monkeypatch.setattr(Image, "open", lambda *_, **__: pytest.fail("opened in the web process"))
     assert prepare(BytesIO(HEIC)).width == 96
-    assert exif.told(BytesIO(HEIC)).spot == (114_050_556, 22_533_611)
+    assert community.told(BytesIO(HEIC)).spot == (114_050_556, 22_533_611)
 
 
 @linux_only

@@ -11,8 +11,9 @@ import pytest
 from PIL import Image, PngImagePlugin
 
 from makers.pictures import PDF, picture
-from micro_projects.community.files import exif, rules, storage
+from micro_projects.community.files import rules, storage
 from micro_projects.community.files.preparing import discard, prepare, prepare_document, prepare_photo
+from micro_projects.compat.legacy import community
 from micro_projects.kernel.refusal import Refused
 
 pytestmark = pytest.mark.usefixtures("inside")
@@ -159,7 +160,7 @@ def test_only_our_tokens_name_folders(token):
 
 def test_an_iphones_photo_is_taken_like_any_other():
     body = (Path(__file__).parent / "phone.heic").read_bytes()
-    assert exif.told(BytesIO(body)).spot == (114_050_556, 22_533_611)
+    assert community.told(BytesIO(body)).spot == (114_050_556, 22_533_611)
     kept = prepare(BytesIO(body))
     assert (kept.media, kept.width, kept.height) == ("image/jpeg", 96, 64)
     with Image.open(storage.part(kept.token, "480")) as shown:

@@ -14,6 +14,7 @@ from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import community
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -93,7 +94,7 @@ def test_a_relative_cannot_reset_the_password(client, app, resident):
 def test_the_former_entry_points_set_no_password(client, app, resident):
     assert client.get("/register/password").location == "/register"
     with app.app_context(), pytest.raises(Refused) as refused, begin_write() as at:
-        asking.get_in(asking.VISITOR, resident, Newcomer(**SAID), "zaice", "a hash", "", at)
+        community.get_in(asking.VISITOR, resident, Newcomer(**SAID), "zaice", "a hash", "", at)
     assert refused.value.refusal.code == "identity_proof_needed"
 
 

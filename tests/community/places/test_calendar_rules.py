@@ -11,12 +11,12 @@ from hypothesis import strategies as st
 from micro_projects.community.places.calendar_rules import (
     Calendar,
     add_working_days,
-    never_shorter,
     notice_period,
     take_working_days,
     working_days_between,
 )
 from micro_projects.community.places.calendar_source import YEARS, is_announced, rows
+from micro_projects.compat.legacy.community import never_shorter
 
 ZONE = ZoneInfo("Asia/Shanghai")
 TABLE = list(rows())

@@ -13,6 +13,7 @@ from sqlalchemy import delete, event, select, text, update
 
 from makers.council import Council, Waiting
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.live import bells as live_bells
 from micro_projects.deliberation.council.live import checks as live_checks
 from micro_projects.deliberation.council.live import now as live
@@ -226,7 +227,7 @@ def test_a_bell_is_rung_after_the_commit_only(council: Council, waiting: Waiting
     def twice() -> None:
         with begin_write() as now:
             for _ in range(2):
-                actions.check_in(council.moderator, council.session, council.member(1).id, "phone", now)
+                deliberation.check_in(council.moderator, council.session, council.member(1).id, "phone", now)
 
     with pytest.raises(Refused, match="already_here"):
         twice()

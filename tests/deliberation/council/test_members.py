@@ -14,6 +14,7 @@ from makers.council import Council
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.models import RoleHolding, RollEntry
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import checks as seat_checks
@@ -356,7 +357,7 @@ def test_a_member_leaves_sooner_than_was_said(council: Council, why: str, by_ele
     vacancy = seat_queries.open_vacancy(seat(council, 5).id)
     assert (vacancy and vacancy.since_on) == (None if by_election == "certified" else sooner)
     assert list(seat_checks.vacancies()) == []
-    assert len(seat_queries.vacancies_below([place.id])) == (by_election == "none")
+    assert len(deliberation.vacancies_below([place.id])) == (by_election == "none")
     if by_election == "announced":
         with refused("by_election_runs"):
             announce(council, 5, "resident07")

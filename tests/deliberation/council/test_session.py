@@ -15,7 +15,7 @@ from makers.council import Council, Waiting
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.checks import transitions
 from micro_projects.community.letters.models import Letter
-from micro_projects.deliberation.council import hooks
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.desk import desk
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
@@ -148,14 +148,20 @@ def test_no_proxies(council: Council, waiting: Waiting) -> None:
     council.convene()
     council.begin()
     with refused("online_only"):
-        done(actions.check_in, council.member(1), council.session, council.member(2).id, "online")
+        done(deliberation.check_in, council.member(1), council.session, council.member(2).id, "online")
     with refused("online_only"):
-        done(actions.check_in, council.member(1), council.session, council.member(1).id, "in_person")
-    done(actions.check_in, council.member(1), council.session, council.member(1).id, "online")
+        done(deliberation.check_in, council.member(1), council.session, council.member(1).id, "in_person")
+    done(deliberation.check_in, council.member(1), council.session, council.member(1).id, "online")
     with refused("already_here"):
         council.come(1)
     with refused("no_such_member"):
-        done(actions.check_in, council.moderator, council.session, council.as_("resident01").id, "in_person")
+        done(
+            deliberation.check_in,
+            council.moderator,
+            council.session,
+            council.as_("resident01").id,
+            "in_person",
+        )
 
 
 def test_below_quorum_the_session_adjourns_and_what_was_decided_stands(
@@ -612,10 +618,10 @@ def test_a_proposal_that_goes_back_voids_its_vote(council: Council, waiting: Wai
     proposal = SimpleNamespace(id=waiting.subject.id, ref=waiting.subject)
     with begin_write() as now:
         journal.write_audit_entry(council.as_("officer"), "proposal.return", waiting.subject, now)
-        hooks.proposal_moved(proposal, "withdraw", now)
+        deliberation.proposal_moved(proposal, "withdraw", now)
     assert council.motion().state == "carried"
     with begin_write() as now:
-        hooks.proposal_moved(proposal, "return", now)
+        deliberation.proposal_moved(proposal, "return", now)
     assert council.motion().state == "voided"
     assert not [f for f in transitions() if "motion" in f.what]
 

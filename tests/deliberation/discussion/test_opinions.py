@@ -17,6 +17,7 @@ from makers.visits import Visits
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.discussion import desk_queries
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -57,7 +58,7 @@ def codes(kind: str) -> list[str | None]:
 
 def test_a_price_is_what_its_items_come_to() -> None:
     typed = "不锈钢扶手，米，12.5，380\n安装\t项\t1\t1200.50\n\n垃圾清运, 车, 2, 99.99"
-    items, wrong = opinion_rules.read_items(typed)
+    items, wrong = deliberation.read_items(typed)
     assert wrong == []
     assert [i.amount.fen for i in items] == [475_000, 120_050, 19_998]
     assert opinion_rules.total(items) == Money(615_048)
@@ -81,7 +82,7 @@ def test_a_price_is_what_its_items_come_to() -> None:
         "扶手，米，1，1，2",
     ]
     for line in bad:
-        assert opinion_rules.read_items(f"对，项，1，1\n{line}")[1] == [2], line
+        assert deliberation.read_items(f"对，项，1，1\n{line}")[1] == [2], line
 
 
 def test_what_the_opinions_come_to() -> None:
@@ -108,10 +109,10 @@ def test_each_kind_by_its_rules(story: Story) -> None:
     refused("explanation_needed", lambda now: give(officer, proposal, Given("legality", False), now))
     refused("name_needed", lambda now: give(officer, proposal, Given("legality", capacity="counsel"), now))
     refused("unknown_choice", lambda now: give(officer, proposal, Given("legality", capacity="quoted"), now))
-    assert not opinion_queries.may_advance(proposal)
+    assert not deliberation.may_advance(proposal)
     with begin_write() as now:
         give(officer, proposal, Given("feasibility", False, "地下有管线。"), now)
-    assert opinion_queries.may_advance(proposal)  # the council weighs that
+    assert deliberation.may_advance(proposal)  # the council weighs that
     due = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
     assert "没有价格" in due[0].text.chinese()
     refused("not_feasible", lambda now: give(officer, proposal, conditions.priced(Money.yuan(1)), now))
@@ -207,7 +208,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
     )
     with begin_write() as now:
         quote(now)
-    assert opinion_queries.may_advance(proposal)
+    assert deliberation.may_advance(proposal)
     assert calls("price", "proposal", proposal.id) == Money.yuan(17_000)
     refused("opinion_there", quote)
     story.pass_days(3)

@@ -13,6 +13,7 @@ from sqlalchemy.exc import DatabaseError, IntegrityError
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import RollEntry
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.viewpoints import (
     actions,
     checks,
@@ -99,7 +100,7 @@ def test_who_answers_and_what(talk: Talk) -> None:
     talk.answer("resident01", s1="agree")
     talk.answer("resident01", s1="agree")
     talk.answer("resident01", s1="disagree", s2="pass")
-    first = queries.statement(talk.row.id, 1)
+    first = deliberation.statement(talk.row.id, 1)
     assert (first.agree, first.disagree, first.passed) == (0, 1, 0)
     assert (talk.row.participants, talk.row.answers, count(Stance)) == (1, 3, 2)
     told = db.session.scalars(sa.select(JournalEntry).where(JournalEntry.act == "conversation.answer")).all()
@@ -133,7 +134,7 @@ def test_at_the_counter(talk: Talk) -> None:
     assert {row.on_behalf_of for row in told} == {entry.person_id}
     assert said.author_id == entry.person_id
     assert queries.mine(talk.row.id, entry.id).answered == {
-        queries.statement(talk.row.id, n).id for n in (1, 3)
+        deliberation.statement(talk.row.id, n).id for n in (1, 3)
     }
 
 
@@ -170,13 +171,16 @@ def test_one_s_own_statements(talk: Talk) -> None:
         with begin_write() as now:
             actions.say(me, talk.row, f"第{n}句", now)
     refused("enough_said", lambda now: actions.say(me, talk.row, "第四句", now))
-    assert calls("said", "statement", [queries.statement(talk.row.id, 9).id]).popitem()[1].author_id == me.id
+    assert (
+        calls("said", "statement", [deliberation.statement(talk.row.id, 9).id]).popitem()[1].author_id
+        == me.id
+    )
     talk.pass_time(days=11)
     refused("conversation_not_open", lambda now: actions.say(talk.as_("resident02"), talk.row, "晚了", now))
 
 
 def test_a_hidden_statement_is_asked_of_nobody(talk: Talk) -> None:
-    hidden = queries.statement(talk.row.id, 2)
+    hidden = deliberation.statement(talk.row.id, 2)
     _hide(hidden.id, talk)
     assert 2 not in [s.number for s in queries.statements(talk.row.id)]
     refused("hidden", lambda now: actions.answer(talk.as_("resident01"), talk.row, 2, "agree", now))
@@ -426,7 +430,7 @@ def test_an_answer_twice_at_once_is_one_row(talk: Talk) -> None:
     db.session.expire_all()
     assert not errors
     assert (count(Stance), talk.row.participants, talk.row.answers) == (1, 1, 2)
-    row = queries.statement(talk.row.id, 1)
+    row = deliberation.statement(talk.row.id, 1)
     assert row.agree + row.disagree == 1
     with pytest.raises(IntegrityError):
         db.session.execute(sa.text(STANCE + "SELECT statement_id, entry_id, conversation_id, 0 FROM stance"))

@@ -9,6 +9,7 @@ from deliberation.viewpoints.conftest import SEEDS, Talk
 
 from makers.pressing import Person
 from makers.proposals import Story
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.conduct import review_actions, review_queries
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.viewpoints import queries
@@ -233,7 +234,7 @@ def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
 ) -> None:
     talk.answer("resident01", s1="agree", s2="agree")
     with begin_write() as now:
-        words = db.session.get_one(Contribution, ("statement", queries.statement(talk.row.id, 2).id))
+        words = db.session.get_one(Contribution, ("statement", deliberation.statement(talk.row.id, 2).id))
         report = review_actions.report(talk.as_("resident08"), words, "advertising", "广告", now)
         review = review_queries.by_id(report.review_id)
         review_actions.decide(talk.as_("affairs"), review, True, "advertising", "是广告。", now)

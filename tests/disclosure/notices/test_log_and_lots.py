@@ -11,6 +11,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from micro_projects.compat.legacy import disclosure
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import disclosing, drawing, lots, population, queries
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
@@ -82,7 +83,7 @@ def test_root_and_consistency_equal_the_rfcs_across_growth(story, client):
         disclose(story, 1)
         said = entries()
         log = db.session.scalars(select(Log)).one()
-        assert disclosing.root(log) == mth(said) == page_queries.root(log.id, log.size)
+        assert disclosing.root(log) == mth(said) == disclosure.root(log.id, log.size)
     assert sign_due(story.app) == 1
     for m in range(1, len(said) + 1):
         told = client.get(f"/log/QH/proof/consistency?from={m}").json

@@ -16,6 +16,7 @@ from makers.projects import Works
 from makers.proposals import TEXT
 from makers.proposals import Story as Proposing
 from micro_projects.community.letters.models import Letter
+from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log import queries
@@ -248,7 +249,7 @@ def test_d2_procedure_voids_that_vote_and_it_is_due_again(proposing):
     proposal = on_d2(proposing)
     uphold(proposing.as_, proposal.ref, "D2", "procedure")
     assert proposals.by_id(proposal.id).state == "deliberating"
-    assert deliberations.may_advance(proposals.by_id(proposal.id))
+    assert deliberation.may_advance(proposals.by_id(proposal.id))
     proposing.advance(proposal)
     assert newest(proposal.ref, "D2").number == 2
 

@@ -8,9 +8,10 @@ from typing import Any
 import pytest
 from disclosure.open_data.test_life import CODE, A, B, Log, record, rows
 
+from micro_projects.compat.legacy.execution import CAME_BACK
 from micro_projects.disclosure.open_data.producing import PAYING
 from micro_projects.disclosure.open_data.tables import tables
-from micro_projects.execution.payments.advance_actions import CAME_BACK, CAME_BACK_UNDER
+from micro_projects.execution.payments.advance_actions import CAME_BACK_UNDER
 
 CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "FT-LH-2026-003"
 CODES = (CODE, RIVAL, THIRD)

@@ -13,6 +13,7 @@ from makers.pictures import PDF
 from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from micro_projects.community.files import exif
+from micro_projects.compat.legacy import community
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.showing import sentence
 from micro_projects.execution.milestones import queries as evidence_queries
@@ -38,13 +39,13 @@ def photo(colour: int = 30, *, taken: str = "", spot: bool = False) -> bytes:
 
 
 def test_what_a_photo_says_of_itself() -> None:
-    told = exif.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
+    told = community.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
     assert told.taken_at is not None
     assert told.taken_at.isoformat() == "2026-04-03T14:02:11+08:00"
     assert told.spot == (114_100_000, 22_550_000)
-    assert exif.told(BytesIO(photo())) == exif.NOTHING
-    assert exif.told(BytesIO(photo(taken="yesterday"))) == exif.NOTHING
-    assert exif.told(BytesIO(PDF)) == exif.NOTHING
+    assert community.told(BytesIO(photo())) == exif.NOTHING
+    assert community.told(BytesIO(photo(taken="yesterday"))) == exif.NOTHING
+    assert community.told(BytesIO(PDF)) == exif.NOTHING
 
 
 def add(people: People, base: str, name: str, body: bytes, kind: str = "image/jpeg", **more: Any) -> None:

@@ -14,6 +14,7 @@ from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.warranty import firm
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import supervision
 from micro_projects.disclosure.desk_queries import is_wanted
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.execution import checks
@@ -26,7 +27,6 @@ from micro_projects.execution.settlement import reply_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
@@ -113,7 +113,7 @@ def test_the_acceptance_counts_as_one_that_failed(works: Works) -> None:
     sent_back(drafted(works))
     works.accepted()
     assert records.records([firm(works, 1).id])[firm(works, 1).id].failed == 1
-    assert [one.failed for one in flag_queries.projects([places.place("FT-LH").path], {})] == [1]
+    assert [one.failed for one in supervision.projects([places.place("FT-LH").path], {})] == [1]
 
 
 def test_no_progress_is_told_of_months_at_whose_end_the_work_stood_accepted(works: Works) -> None:

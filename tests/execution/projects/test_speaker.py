@@ -11,11 +11,11 @@ import sqlalchemy as sa
 from makers.pictures import PDF, picture
 from makers.projects import SUPERVISOR, credit, tied
 from makers.visits import Visits
-from micro_projects.community.files import queries as files
 from micro_projects.community.files.exif import Told
 from micro_projects.community.files.preparing import prepare
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
+from micro_projects.compat.legacy import community
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import queries as firm_queries
@@ -194,7 +194,7 @@ def test_the_firms_papers_go_to_the_successor(works: Works, visits: Visits, page
         evidence_actions.add(
             works.as_("contractor1"), works.project, one, photo, "地基", Told(None, None), False, now
         )
-    invoice, shown = files.of_subject(works.project.id, public_only=False)[-2:]
+    invoice, shown = community.of_subject(works.project.id, public_only=False)[-2:]
     addresses = (f"/files/{invoice.token}/document", f"/files/{shown.token}/480")
     assert (opened("contractor1"), opened("contractor4")) == ([200, 200], [404, 404])
     named(visits)

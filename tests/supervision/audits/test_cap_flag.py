@@ -8,6 +8,7 @@ import pytest
 
 from makers.oversight import Watched
 from makers.proposals import TEXT
+from micro_projects.compat.legacy import supervision
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions
 from micro_projects.supervision.audits.flags import queries as flag_queries
@@ -20,7 +21,7 @@ def test_a_proposal_that_was_withdrawn_and_made_anew_is_one_work(works: Watched)
     words, here = replace(TEXT, estimate=Money.yuan(197_000)), [works.cycle.path]
     first = works.submitted(words)
     works.submitted(words)
-    assert len(flag_queries.near_cap(here, flag_queries.packs(here))) == 2
+    assert len(flag_queries.near_cap(here, supervision.packs(here))) == 2
     with begin_write() as now:
         actions.withdraw(works.as_("resident01"), first, now)
-    assert flag_queries.near_cap(here, flag_queries.packs(here)) == []
+    assert flag_queries.near_cap(here, supervision.packs(here)) == []

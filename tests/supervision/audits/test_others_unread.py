@@ -6,6 +6,7 @@ from contextlib import closing
 
 import pytest
 
+from micro_projects.compat.legacy import supervision
 from micro_projects.execution.bank import desk_queries
 from micro_projects.execution.bank import queries as bank_queries
 from micro_projects.extensions import db
@@ -72,9 +73,9 @@ def test_finance_reads_no_payment_of_another_place(live_on):
 
 
 def test_the_flags_of_a_place_read_no_project_proposal_notice_or_money_of_another(live_on):
-    packs = flag_queries.packs([OWN])
+    packs = supervision.packs([OWN])
     asked = {
-        "projects": lambda: flag_queries.projects([NEIGHBOUR], packs),
+        "projects": lambda: supervision.projects([NEIGHBOUR], packs),
         "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], packs),
         "notices": lambda: flag_queries.posted([NEIGHBOUR]),
         "money": lambda: money_queries.money([NEIGHBOUR], now()),
@@ -90,7 +91,7 @@ def test_the_only_place_with_a_past_shows_what_the_district_shows(live_on):
 
     def read(path: str) -> list[object]:
         rows = (
-            flag_queries.projects([path], {}),
+            supervision.projects([path], {}),
             *money_queries.money([path], now()),
             flag_queries.posted([path]),
         )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.supervision.audits.flags import queries as flag_queries
+from micro_projects.compat.legacy import supervision
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.transactions import begin_write
 from support import papers
@@ -29,7 +29,7 @@ def test_only_rounds_with_both_ways_are_compared(
     else:
         papers.handed_in(story, ["resident01"])
     round_ = story.close()
-    assert list(flag_queries.channels([round_.path])) == [round_.code] * compared
+    assert list(supervision.channels([round_.path])) == [round_.code] * compared
 
 
 def test_a_void_round_is_neither_named_nor_a_measure_for_its_repetition(inside, clock, founded) -> None:
@@ -40,4 +40,4 @@ def test_a_void_round_is_neither_named_nor_a_measure_for_its_repetition(inside, 
     story.cast("resident01", *story.codes)
     with begin_write() as now:
         result_actions.void(story.actor("moderator"), story.round, "channel", now)
-    assert flag_queries.channels([story.round.path]) == {}
+    assert supervision.channels([story.round.path]) == {}

@@ -11,6 +11,7 @@ from makers.bank import Bank, Entry, csv_of
 from makers.proposals import TEXT
 from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import supervision
 from micro_projects.execution.payments import actions as payments
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries as projects
@@ -18,7 +19,6 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.supervision.audits.flags import money_queries, shown
-from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.web.transactions import begin_write
 
@@ -71,7 +71,7 @@ def test_what_the_rules_let_through_is_named_on_the_desk(bank: Bank) -> None:
     ring = [quoted(bank, contractor2=cost, contractor3=cost * 103 // 100) for cost in (9_000, 11_000, 14_000)]
     fair = quoted(bank, contractor2=12_000, contractor3=13_700)
     bank.pass_days(8)
-    found = {flag.check.code: flag.rows for flag in shown.found([bank.place.path], bank.now)}
+    found = {flag.check.code: flag.rows for flag in supervision.found([bank.place.path], bank.now)}
 
     (line,) = found["bank"]
     assert (line.amount, shown.subject(line)["kind"]) == (Money.yuan(-3_000), "cycle")
@@ -88,14 +88,14 @@ def test_a_finding_about_an_urgent_projects_notice_is_about_its_cycle(works: Wat
     with begin_write() as now:
         officer, worker = works.as_("officer"), works.as_("worker1")
         urgent_actions.order(officer, worker.id, works.cycle, TEXT, now, matter=None)
-    late = flag_queries.late_postings([works.cycle.path], works.now + timedelta(days=7))
+    late = supervision.late_postings([works.cycle.path], works.now + timedelta(days=7))
     (row,) = (one for one in late if one.notice.endswith("-E8"))
     assert findings.about(**shown.subject(row)).id == works.cycle.id
 
 
 def test_an_honest_payment_is_not_accused(bank: Bank) -> None:
     slowly_paid(bank)
-    found = {flag.check.code: flag.rows for flag in shown.found([bank.place.path], bank.now)}
+    found = {flag.check.code: flag.rows for flag in supervision.found([bank.place.path], bank.now)}
     assert found["hasty"] == []
 
 
@@ -104,7 +104,7 @@ def test_each_project_says_itself_whether_it_was_compared(bank: Bank) -> None:
     """However many newer quotations there are than the desk reads."""
     several, alone = quoted(bank, contractor2=9_000, contractor3=9_900), quoted(bank, contractor2=9_000)
     open_ = bank.born().procuring().quoted(contractor2=9_000, contractor3=9_900).code
-    compared = {one.code: one.compared for one in flag_queries.projects([bank.place.path], {})}
+    compared = {one.code: one.compared for one in supervision.projects([bank.place.path], {})}
     assert [compared[code] for code in (several, alone, open_)] == [True, False, False]
 
 
@@ -112,7 +112,7 @@ def test_each_project_says_itself_whether_it_was_compared(bank: Bank) -> None:
 def test_two_communities_of_one_name_are_two(bank: Bank) -> None:
     def named() -> set[str]:
         paths = [bank.place.path]
-        rows = [*flag_queries.projects(paths, {}), *money_queries.money(paths, bank.now).bids]
+        rows = [*supervision.projects(paths, {}), *money_queries.money(paths, bank.now).bids]
         return {row.place for row in rows}
 
     name = bank.place.name

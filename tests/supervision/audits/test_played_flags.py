@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import supervision
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.supervision.audits.flags import shown
 from micro_projects.web.context import now
@@ -18,6 +19,6 @@ pytestmark = pytest.mark.played
 
 
 def test_only_the_payment_signed_unread_is_named(inside: Flask) -> None:
-    found = shown.found([places.place(COMMUNITY).path], now())
+    found = supervision.found([places.place(COMMUNITY).path], now())
     named = {flag.check.code: [shown.subject(row) for row in flag.rows] for flag in found if flag.rows}
     assert named == {"hasty": [{"kind": "project", "code": f"{COMMUNITY}-2026-003", "payment": "2"}]}

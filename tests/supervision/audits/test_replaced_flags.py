@@ -9,9 +9,10 @@ import pytest
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.community.places import queries as places
+from micro_projects.compat.legacy import supervision
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.kernel.money import Money
-from micro_projects.supervision.audits.flags import money_queries, money_rules, rules, shown
+from micro_projects.supervision.audits.flags import money_queries, money_rules, rules
 from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.web.transactions import begin_write
 
@@ -44,7 +45,7 @@ def here() -> list[str]:
 
 
 def test_the_first_firms_variations_are_not_the_next_ones(works: Works) -> None:
-    assert rules.varied(flag_queries.projects(here(), {})) == []
+    assert rules.varied(supervision.projects(here(), {})) == []
 
 
 @pytest.mark.each_database
@@ -59,7 +60,7 @@ def test_a_firm_that_was_replaced_still_won_its_invitation(works: Works) -> None
 
 
 def named(works: Works, flag: str) -> list[Any]:
-    return next(list(one.rows) for one in shown.found(here(), works.now) if one.check.code == flag)
+    return next(list(one.rows) for one in supervision.found(here(), works.now) if one.check.code == flag)
 
 
 @pytest.fixture
@@ -82,7 +83,7 @@ def test_a_contract_stays_part_of_a_split_when_its_firm_is_replaced(dear_works: 
     second = begun(dear_works, "resident02", contractor1=25_000).replaced().code
     (row,) = named(dear_works, "split")
     assert (row.codes, row.total) == (f"{first}、{second}", Money.yuan(55_000))
-    assert [one.contract for one in flag_queries.projects(here(), {})] == [None, Money.yuan(30_000)]
+    assert [one.contract for one in supervision.projects(here(), {})] == [None, Money.yuan(30_000)]
 
 
 def test_but_not_one_that_was_compared(dear_works: Works) -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from makers import frauds
 from makers.frauds import Town
-from micro_projects.supervision.audits.flags import shown
+from micro_projects.compat.legacy import supervision
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -33,7 +33,7 @@ def of(town: Town, *jobs: frauds.Job) -> set[str]:
 
 def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
     rows: dict[str, list[Any]] = {
-        flag.check.code: list(flag.rows) for flag in shown.found([town.place.path], town.now)
+        flag.check.code: list(flag.rows) for flag in supervision.found([town.place.path], town.now)
     }
 
     def codes(flag: str) -> set[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.deliberation.discussion.opinions.rules import read_items
+from micro_projects.compat.legacy.deliberation import read_items
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.library import rules
 from micro_projects.supervision.library.rules import Past

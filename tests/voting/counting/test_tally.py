@@ -11,7 +11,8 @@ import click
 import pytest
 from click.testing import CliRunner, Result
 
-from micro_projects.voting.counting.tally import TRANSLATE, tally, tally_command
+from micro_projects.compat.legacy.counting import tally
+from micro_projects.voting.counting.tally import TRANSLATE, tally_command
 
 ROOT = Path(__file__).resolve().parents[3]
 FILE = """META

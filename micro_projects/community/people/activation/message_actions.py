@@ -86,11 +86,6 @@ def _send(
     return len(made)
 
 
-def note(activation_id: int, now: datetime, *, arrived: bool) -> None:
-    """What became of a message; a code that did not arrive ends, so that a slip can take its place."""
-    note_all([activation_id], now, arrived=arrived)
-
-
 def note_all(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
     """`note`, of many messages."""
     came = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}

@@ -16,7 +16,6 @@ from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
 from micro_projects.community.people.identity import Newcomer, match_people
-from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules as request_rules
 from micro_projects.community.people.requests.models import PersonRequest
@@ -27,28 +26,16 @@ from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import calls
-from micro_projects.kernel.refusal import N_, Refused, require
+from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 VISITOR = Actor(None, "没有登录的居民")  # zh only
-RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
-"""No longer sent; notifications stored by earlier releases still need its translation."""
 REFUSED = N_("您申请的“%(what)s”未能办理：%(reason)s")
 LAPSED = N_(
     "您申请的“%(what)s”未能办理：六十天没有人核对，您填的内容已经删除。请带身份证到社区服务窗口办理。"
 )
-
-
-def get_in(
-    by: Actor, person_id: int, said: Newcomer, login: str, password_hash: str, origin: str, now: datetime
-) -> Account:
-    """Always refuses; kept for existing callers. Use `send_code` or `ask`.
-
-    Name, ID number and phone number are known to relatives, so they must not be enough to set a password.
-    """
-    raise Refused(request_rules.PROOF_NEEDED)
 
 
 def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:

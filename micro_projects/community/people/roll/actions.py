@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
 
 from sqlalchemy import update
@@ -14,34 +13,13 @@ from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import Account, RollEntry
 from micro_projects.community.people.own_data.actions import let_go
 from micro_projects.community.people.own_data.queries import is_gone
-from micro_projects.community.people.roll import clues, comparing, renewal_actions, sealing
-from micro_projects.community.people.roll import rules as roll_rules
+from micro_projects.community.people.roll import clues
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
-from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import Refused, require
+from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-
-
-def import_roll(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime) -> int:
-    """Put a file's people on a community's roll: all lines or none. How many were put."""
-    permit(by, "people.import_roll", place.id, place.path)
-    return enrol_all(by, place, lines, now)
-
-
-def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime) -> int:
-    """What `import_roll` does; the operator's command line does it too. Somebody known is not made again."""
-    known = queries.known([line.national_id for line in lines])
-    there = queries.rolls_of(list(known.values()))
-    listed = {number: there[person] for number, person in known.items() if person in there}
-    faults = roll_rules.already(lines, listed, place.id)
-    if faults:
-        raise Refused(roll_rules.WRONG_ROLL, count=len(faults))
-    ready = sealing.ready(comparing.renewal(place, lines, by), leave=False, arrivals=False)
-    renewal_actions.renew(by, ready, now)
-    return len(lines)
 
 
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:

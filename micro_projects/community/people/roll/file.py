@@ -8,7 +8,6 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects import tables
-from micro_projects.community.people import queries
 from micro_projects.community.people.roll import household_rules
 from micro_projects.community.people.roll import rules as roll_rules
 from micro_projects.community.people.roll.rules import RollLine
@@ -83,21 +82,6 @@ def _table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read
         return without
     notes = [tables.Note(BESIDE, {"heading": "、".join(beside)})] if beside else []
     return replace(whole, notes=[*whole.notes, *notes])
-
-
-def check(place: Place, data: bytes, now: datetime) -> Checked:
-    """The same for people who are all new: whoever has no number or stands on a roll is a fault."""
-    checked = read(place, data, now)
-    lines = checked.lines
-    known = queries.known([line.national_id for line in lines if line.national_id])
-    there = queries.rolls_of(list(known.values()))
-    listed = {number: there[person] for number, person in known.items() if person in there}
-    faults = [
-        *checked.faults,
-        *roll_rules.without_number(lines),
-        *roll_rules.already(lines, listed, place.id),
-    ]
-    return replace(checked, faults=sorted(faults, key=lambda fault: fault.line))
 
 
 def _grid(cells: Mapping[str, Any], grids: Mapping[str, int]) -> str:

@@ -6,13 +6,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from micro_projects.community.people.roll.table import HOME, ROLL
+from micro_projects.community.people.roll.table import HOME
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.tables.kinds import compact, says_none
 from micro_projects.tables.rows import Fault, Row
 
-COLUMNS, NEEDED = ROLL.headings, ROLL.needed
 OF_AGE = 18
 LONGEST_HOUSEHOLD = 30
 _COLLECTIVE = ("集体", "集体户", "集体户口")  # zh only
@@ -52,8 +51,6 @@ _HOUSEHOLD = N_("户号太长，最多 30 个字。")
 _NO_NUMBER = N_("证件号码是空的。")
 _GRID = N_("没有“%(grid)s”这个网格。")
 _TWICE = N_("证件号码和第%(other)d行重复。")
-_HERE = N_("此人已在本社区名册上。")
-_ELSEWHERE = N_("此人已在%(place)s的名册上；一个人只能在一个社区的名册上。")
 
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 
@@ -163,14 +160,3 @@ def _of_resident(number: str, today: date) -> list[str]:
 def without_number(lines: Sequence[RollLine]) -> list[Fault]:
     """Lines that do not say who somebody is."""
     return [Fault(line.line, _NO_NUMBER) for line in lines if not line.national_id]
-
-
-def already(lines: Sequence[RollLine], listed: Mapping[str, tuple[int, str]], place_id: int) -> list[Fault]:
-    """Lines of people who stand on a roll. `listed` gives, by number, the roll's place: id and name."""
-    faults = []
-    for line in lines:
-        if line.national_id in listed:
-            there, name = listed[line.national_id]
-            facts = {} if there == place_id else {"place": name}
-            faults.append(Fault(line.line, _HERE if there == place_id else _ELSEWHERE, facts))
-    return faults

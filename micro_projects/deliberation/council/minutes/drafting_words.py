@@ -115,8 +115,6 @@ RESULT = {
     **dict.fromkeys(("to_office", "granted", "denied"), N_("扣除回避后应到不足五人，交街道决定。")),
 }
 """What became of a motion; an amended one is told by what it became."""
-TO_RESIDENTS_BEFORE = N_("扣除回避后应到不足五人，不经议事会表决，交居民投票决定。")
-"""As minutes of earlier versions say it; they are read in English too."""
 TIED = N_("票数相同，未通过。")
 
 DECIDED = N_("会议共作出%(decided)d项决定，其中通过%(carried)d项。")

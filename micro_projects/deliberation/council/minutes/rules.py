@@ -9,7 +9,6 @@ from typing import NamedTuple, Protocol
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.word_diff import Change, changes
 
-LONGEST = 4000
 UNCHANGED = Refusal("minutes_unchanged", N_("这一段没有改动。"), N_("请直接在原文上改，再提出更正。"), 422)
 
 

@@ -33,10 +33,6 @@ from micro_projects.web.i18n.messages import Sentence, build_message, format_mes
 TO_RESIDENTS = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接进入商议公开。"
 )
-TO_RESIDENTS_BEFORE = N_(
-    "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接交居民投票。"
-)
-"""As entries of earlier versions say it; the log is read in English too."""
 TO_OFFICE = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，交街道在%(until)s前决定。"
 )
@@ -178,11 +174,6 @@ def void_session(by: Actor, session_id: int, now: datetime) -> None:
     """The procedure of a whole session was objected to, rightly: every result of it is void."""
     hall = halls.load_session_state(db.session.get_one(CouncilSession, session_id))
     void(by, [m for m in hall.motions if rules.MOTION.can(m.state, "void")], now)
-
-
-def void_about(by: Actor, subject_id: int, now: datetime) -> None:
-    """A proposal went back to be decided anew: the newest result on advancing it is void."""
-    void_about_each(by, [subject_id], now)
 
 
 def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> None:

@@ -92,11 +92,6 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
             aside(None, hall, item, person_id, "found", recusal_rules.GROUNDS[ground], now, ground=ground)
 
 
-def interests(session: CouncilSession, item: AgendaItem, people: Collection[int], on: date) -> dict[int, str]:
-    """Who of these people, members or who decides instead, has an interest in an item's subject, and the ground."""
-    return interests_in_each(session, [item], people, on).get(item, {})
-
-
 def interests_in_each(
     session: CouncilSession, items: Sequence[AgendaItem], people: Collection[int], on: date
 ) -> dict[AgendaItem, dict[int, str]]:

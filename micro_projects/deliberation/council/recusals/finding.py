@@ -36,11 +36,6 @@ class Asked(NamedTuple):
     """Metres."""
 
 
-def grounds(asked: Asked, members: Collection[int], on: date) -> dict[int, str]:
-    """Members with an interest in a subject on a day, each with the first ground that holds."""
-    return grounds_of([asked], members, on)[0]
-
-
 def grounds_of(every: Sequence[Asked], members: Collection[int], on: date) -> list[dict[int, str]]:
     """The same for each subject of one community's agenda; what does not depend on the subject is read once."""
     if not every:

@@ -281,20 +281,6 @@ def candidates(by_election_id: int) -> list[Standing]:
     return [one._replace(name=full.get(one.row.person_id, one.name)) for one in rows]
 
 
-def waiting(place_ids: Sequence[int]) -> list[tuple[str, ByElection, int]]:
-    """As `waiting_in`, by the places' ids and with their codes."""
-    return [(place.code, row, number) for place, row, number in waiting_in(_paths(place_ids))]
-
-
-def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Vacancy]]:
-    """As `vacancies_in`, by the places' ids and with their codes."""
-    return [(place.code, seat_, vacancy) for place, seat_, vacancy in vacancies_in(_paths(place_ids))]
-
-
-def _paths(place_ids: Sequence[int]) -> Sequence[str]:
-    return db.session.scalars(select(Place.path).where(Place.id.in_(place_ids))).all()
-
-
 def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
     """By-elections in or below these places that somebody must go on with, and the seat's number."""
     return [(r[0], r[1], r[2]) for r in db.session.execute(*_waiting(paths))] if paths else []

@@ -105,11 +105,6 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     journal.apply_transition(session, rules.SESSION, "check_in", by=by, at=now)
 
 
-def check_in(by: Actor, session: CouncilSession, person_id: int, channel: str, now: datetime) -> None:
-    """A member is here: recorded by the moderator, or by oneself online. No proxies."""
-    check_in_all(by, session, [person_id], channel, now)
-
-
 @in_session
 def check_in_all(
     by: Actor, session: CouncilSession, people: Sequence[int], channel: str, now: datetime

@@ -7,50 +7,19 @@ from datetime import datetime
 from flask_babel import lazy_gettext as _l
 from wtforms import (
     BooleanField,
-    DateField,
     DateTimeLocalField,
     HiddenField,
     IntegerField,
-    SelectField,
     StringField,
     SubmitField,
     TextAreaField,
 )
-from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
 from micro_projects.deliberation.council.refusals import FOR_WHOM
-from micro_projects.deliberation.council.sessions.rules import CHOSEN
 from micro_projects.kernel.refusal import require
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers, required, to_half_width
-
-
-class AddMember(Form):
-    """A member's seat."""
-
-    OPEN_ENDED = ("until_on",)
-
-    login = StringField(_l("账号"), [required(), at_most(80)], description=_l("先建立账号，再登记为成员。"))
-    seat = StringField(
-        _l("席位"), [required(), at_most(40)], description=_l("例如：第一网格居民代表、商户代表。")
-    )
-    chosen = SelectField(_l("怎样产生"), choices=[SelectChoice(k, _l(v)) for k, v in CHOSEN.items()])
-    interests = TextAreaField(
-        _l("利害关系"),
-        [at_most(400)],
-        description=_l("工作单位、职务、物业和亲属里，可能与议题有关的。会公开。"),
-    )
-    from_on = DateField(_l("任期开始"), [required()])
-    until_on = DateField(_l("任期结束（当天不再任职）"), [Optional()])
-    submit = SubmitField(_l("登记成员"))
-
-
-class EndMember(Form):
-    """The end of a term."""
-
-    on = DateField(_l("从哪一天起不再任职"), [required()])
-    submit = SubmitField(_l("结束任期"))
 
 
 class Convene(Form):

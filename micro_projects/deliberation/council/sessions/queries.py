@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
@@ -22,7 +21,6 @@ from micro_projects.deliberation.council.sessions.models import (
     AgendaItem,
     Attendance,
     CouncilSession,
-    CouncilVote,
     Motion,
     QuorumCheck,
 )
@@ -41,9 +39,8 @@ from micro_projects.deliberation.council.sessions.requirement_queries import sig
 from micro_projects.deliberation.council.sessions.requirement_queries import unmet as unmet
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import told_apart
 from micro_projects.web.formatting import ZONE
 
@@ -171,11 +168,6 @@ def _motion(session_id: int, number: int) -> Select[Motion]:
     return select(Motion).where(Motion.session_id == session_id, Motion.number == number)
 
 
-def people_of(tokens: Collection[str]) -> dict[str, int]:
-    """The people behind tokens of the page's own choices: one statement."""
-    return {token: person for token, (person, _) in named(tokens).items()}
-
-
 def named(tokens: Collection[str]) -> dict[str, tuple[int, str]]:
     """The same, each with the name that the page shows beside the token."""
     rows = db.session.execute(
@@ -240,22 +232,6 @@ def sign_lines(session_id: int) -> list[SignLine]:
     return [SignLine(*row) for row in db.session.execute(*statements.sign_lines(session_id))]
 
 
-def passed_on(place_id: int) -> Sequence[tuple[Motion, str]]:
-    """Motions of a community that wait for the sub-district, with their session's code."""
-    query = (
-        select(Motion, SubjectRow.code)
-        .join(SubjectRow, SubjectRow.id == Motion.session_id)
-        .where(SubjectRow.place_id == place_id, Motion.state == "to_office")
-        .order_by(Motion.id)
-    )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
-
-
-def decided_about(subject_id: int) -> Sequence[Motion]:
-    """Motions on a subject whose result stands, newest first."""
-    return decided_about_each([subject_id]).get(subject_id, [])
-
-
 def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[int | None, list[Motion]]:
     """The same by subject, of those that have any; of one purpose, or of all."""
     query = select(AgendaItem.subject_id, Motion).join(Motion, AgendaItem.id == Motion.item_id)
@@ -301,42 +277,6 @@ def minutes_due(now: datetime) -> Sequence[Minutes]:
     return db.session.scalars(query.order_by(Minutes.due_at)).all()
 
 
-def version(code: str) -> str:
-    """Something that changes with every act on a session: one statement."""
-    own = CouncilSession.id
-    parts = (
-        select(func.max(AgendaItem.state_since)).where(AgendaItem.session_id == own),
-        select(func.max(Motion.state_since)).where(Motion.session_id == own),
-        select(func.count(Motion.id)).where(Motion.session_id == own),
-        select(func.count(Attendance.id)).where(Attendance.session_id == own),
-        select(func.count(Attendance.left_at)).where(Attendance.session_id == own),
-        select(func.max(CouncilVote.at)).where(CouncilVote.motion_id == Motion.id, Motion.session_id == own),
-        select(func.count(CouncilVote.id)).where(
-            CouncilVote.motion_id == Motion.id, Motion.session_id == own
-        ),
-    )
-    query = (
-        select(
-            CouncilSession.state,
-            *(part.correlate(CouncilSession).scalar_subquery() for part in parts),
-        )
-        .join(SubjectRow, SubjectRow.id == CouncilSession.id)
-        .where(SubjectRow.kind == "session", SubjectRow.code == code)
-    )
-    row = require_found(db.session.execute(query).first(), NO_SESSION)
-    return hashlib.sha256("|".join(map(str, row)).encode()).hexdigest()[:16]
-
-
 def lot(lot_id: int | None) -> Lot | None:
     """The lot of a session's signers, if one is named."""
     return db.session.get(Lot, lot_id) if lot_id is not None else None
-
-
-def who_took(ref: Subject, act: str) -> Actor:
-    """Whoever last took a step of a subject: what follows from it is journalled as theirs."""
-    db.session.flush()
-    query = select(JournalEntry.person_id).where(
-        JournalEntry.subject_id == ref.id, JournalEntry.subject_kind == ref.kind, JournalEntry.act == act
-    )
-    person = db.session.scalar(query.order_by(JournalEntry.id.desc()).limit(1))
-    return Actor(person, name(person)) if person is not None else CLOCK_ACTOR

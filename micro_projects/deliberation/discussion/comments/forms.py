@@ -51,10 +51,6 @@ class SayingForm(Form):
         return said.removeprefix(ASKING) if said.startswith(ASKING) else ""
 
 
-class CommentForm(SayingForm):
-    """Its name in the first release."""
-
-
 class ReplyForm(Form):
     """A reply."""
 

@@ -89,7 +89,6 @@ PRICES = Table(
     ),
     most=5000,
 )
-SAMPLE = "名称,单位,数量,单价\r\n"  # zh only
 
 
 def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:

@@ -160,11 +160,6 @@ def _held(proposal_id: int) -> Select[bool]:
     return select(notices.holding("D1", proposal_id))
 
 
-def may_advance(proposal: Proposal) -> bool:
-    """Whether the council may advance a proposal: opinions on its text, not too dear, nothing owed (P7)."""
-    return blocked(proposal) is None and not held(proposal)
-
-
 class Due(NamedTuple):
     """A proposal before the council, with what its opinions come to and the hash of its text in force."""
 

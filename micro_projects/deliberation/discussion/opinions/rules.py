@@ -5,13 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from decimal import Decimal
 
-from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.deliberation.discussion.rules import Assessed
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.tables.workbook import pasted
 
 KINDS = {"legality": N_("合法性意见"), "feasibility": N_("可行性意见"), "price": N_("价格意见")}
 CAPACITIES = {
@@ -32,7 +30,6 @@ VERDICTS = {
 }
 MOST_ITEMS = 40
 MOST_FILES = 3
-LONGEST_ITEM = price_rows.LONGEST
 
 NO_KIND = Refusal("no_opinion_kind", N_("没有这种意见。"), N_("请从提案页打开要给的意见。"), 404)
 NAME_NEEDED = Refusal(
@@ -68,14 +65,6 @@ def gives_all(who: Actor, path: str) -> bool:
 def total(items: Iterable[Item]) -> Money:
     """What the items come to: the price is never typed."""
     return Money.sum(item.amount for item in items)
-
-
-def read_items(typed: str) -> tuple[list[Item], list[int]]:
-    """Lines of “name, unit, quantity, unit price”, as typed or pasted from a table; and the lines that are not."""
-    if not typed.strip():
-        return [], []
-    found = price_rows.read_prices(pasted(typed))
-    return [row.cells["row"] for row in found.rows], [fault.line for fault in found.faults]
 
 
 def quantity(thousandths: int) -> str:

@@ -6,8 +6,6 @@ from sqlalchemy.orm import Mapped, mapped_column
 from micro_projects.db.triggers import append_only
 from micro_projects.extensions import Base
 
-KINDS = ("comment", "question")
-
 
 class SaidPhoto(Base):
     """The one photo of what was said; hidden words hide it (`views.py`), so its file is never public by itself."""

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, and_, exists, func, select
+from sqlalchemy import ColumnElement, Executable, Select, and_, exists, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
@@ -36,15 +36,6 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
-
-
-def is_known(account_id: int, digest: bytes) -> int | None:
-    """The number of the statement that was imported from the same file."""
-    return db.session.scalar(
-        select(BankStatement.number).where(
-            BankStatement.account_id == account_id, BankStatement.digest == digest
-        )
-    )
 
 
 def payees(payment_ids: Collection[int]) -> dict[int, int]:
@@ -149,17 +140,6 @@ def matched_before(lines: Collection[int]) -> set[int | None]:
         ~exists().where(other.line_id == BankMatch.line_id, other.sent_back),
     )
     return set(db.session.scalars(query))
-
-
-def count_undecided(account_id: int) -> int:
-    """How many wait."""
-    return counted_undecided([account_id]).get(account_id, 0)
-
-
-def counted_undecided(accounts: Collection[int]) -> dict[int, int]:
-    """How many wait, by account."""
-    query = select(BankLine.account_id, func.count()).where(BankLine.account_id.in_(accounts), unmatched())
-    return {row[0]: row[1] for row in db.session.execute(query.group_by(BankLine.account_id))}
 
 
 def lines_of(statement_id: int, after: int = 0, limit: int = 31) -> Sequence[BankRow]:

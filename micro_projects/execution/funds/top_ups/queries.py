@@ -61,11 +61,6 @@ class Waiting(NamedTuple):
     year: int
 
 
-def waiting() -> Sequence[Waiting]:
-    """All that wait in cycles that run, oldest first."""
-    return [one for one, strike in to_confirm() if strike is None]
-
-
 def to_confirm() -> Sequence[tuple[Waiting, Strike | None]]:
     """They, and those whose counter-entry waits, with it: one statement."""
     return [(Waiting(*row), strike) for *row, strike in db.session.execute(*_to_confirm())]

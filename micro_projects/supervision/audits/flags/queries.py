@@ -89,16 +89,6 @@ def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
     )
 
 
-def packs(paths: Sequence[str]) -> dict[int, Pack]:
-    """The rule packs alone."""
-    return cycles(paths)[0]
-
-
-def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
-    """What the flags look at of each project, newest first: one statement."""
-    return with_contracts(paths, by_cycle)[0]
-
-
 def with_contracts(
     paths: Sequence[str], by_cycle: dict[int, Pack]
 ) -> tuple[list[flag_rules.Project], list[flag_rules.Project], list[flag_rules.Project]]:
@@ -245,18 +235,6 @@ def _counts(below: Sequence[str], *, windows: tuple[Window, ...]) -> Executable:
     return union_all(select(_channels(below).subquery()), _last_minute(windows))
 
 
-def channels(paths: Sequence[str]) -> dict[str, dict[str, int]]:
-    """The votes alone."""
-    return counts(paths, ())[0]
-
-
-def last_minute(
-    paths: Sequence[str], now: datetime, windows: Sequence[Window] | None = None
-) -> list[LastMinute]:
-    """The steps alone."""
-    return counts(paths, cycles(paths)[1] if windows is None else windows)[1]
-
-
 @unpacks_until("on_board_at")
 class LatePosting(NamedTuple):
     """A notice that hung late on the board, or was never reported there."""
@@ -267,16 +245,6 @@ class LatePosting(NamedTuple):
     due_at: datetime
     on_board_at: datetime | None
     owner: str = ""
-
-
-def late_postings(paths: Sequence[str], now: datetime) -> list[LatePosting]:
-    """Notices not reported on the board within a working day."""
-    return postings(paths, now)[0]
-
-
-def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
-    """Notices that hung late, and those that hung only just before the step they guard: one statement."""
-    return late_and_hung(posted(paths), now)
 
 
 def posted(paths: Sequence[str]) -> Sequence[Any]:

@@ -47,8 +47,6 @@ PAPER_TIMES = 2
 """So many times the share of the other rounds."""
 PAPER_VOTES = 20
 """Votes by paper under which a share says nothing."""
-SOLVED = 60
-"""For programs of the first release; the flag goes by the rule pack's `solved`."""
 ANSWERS = 10
 """Residents asked under whom a share says nothing."""
 POSTING_DAYS = 1

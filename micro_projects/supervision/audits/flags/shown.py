@@ -184,11 +184,6 @@ class Looked:
     only_newest: list[tuple[str, int]]
 
 
-def found(paths: Sequence[str], now: datetime) -> list[Flag]:
-    """Every flag over the places audited, money that left first."""
-    return looked(paths, now).flags
-
-
 def looked(paths: Sequence[str], now: datetime) -> Looked:
     """The same, and how far back it goes: a fixed number of statements, whatever the number of rows."""
     packs, windows = flag_queries.cycles(paths)

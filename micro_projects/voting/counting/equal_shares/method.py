@@ -212,12 +212,6 @@ def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocat
     )
 
 
-def winners(standing: ScoredRound, *, rising: bool, completed: bool) -> tuple[str, ...]:
-    """Only who is funded: nothing is looked at twice for ties. For asking often."""
-    method = Method(standing, shares_of(standing.data, standing.rule), rising, completed)
-    return method.outcome(method.ranks()).winners
-
-
 def _trace(method: Method, outcome: Outcome) -> Trace:
     """Amounts in the data's unit again."""
     unit, found = method.shares.electorate.unit, outcome.found

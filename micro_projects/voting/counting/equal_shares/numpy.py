@@ -42,8 +42,6 @@ ULP = 2.0**-53
 NEAR = 1 - 2.0**-40
 LEAST = 1e-300
 """Of somebody who has something left, whatever floats say: never 0, which is kept for those who have nothing."""
-MOST_VOTERS = 2**52
-"""Up to here a float holds every number of voters exactly."""
 
 
 _Living = tuple[Places, Floats, float]

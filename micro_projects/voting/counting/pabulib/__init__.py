@@ -1,14 +1,6 @@
 """Published rounds, read and written."""
 
-from importlib import import_module
-from types import ModuleType
+from micro_projects.voting.counting.pabulib.reading import read
+from micro_projects.voting.counting.pabulib.writer import write
 
-_ONE = "micro_projects.voting.counting.pabulib.reading"
-"""Where the names are that this package offered while it was one module."""
-
-
-def __getattr__(name: str) -> object:
-    found = None if name.startswith("_") else getattr(import_module(_ONE), name, None)
-    if found is None or isinstance(found, ModuleType):
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return found
+__all__ = ["read", "write"]

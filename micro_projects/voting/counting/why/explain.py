@@ -45,5 +45,3 @@ EXPLAINERS: Mapping[str, Callable[..., dict[str, Explanation]]] = MappingProxyTy
     | dict.fromkeys(("mes", "mes+greedy", "mes_add1", "mes_add1+greedy"), _shares)
 )
 """By the rule's name, as in `rules.RULES`."""
-
-Tell = Report  # as released programs call it

@@ -1,0 +1,195 @@
+"""Former definitions of `micro_projects.community`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import IO
+
+from sqlalchemy import select
+
+from micro_projects.community.files import decoding, rules
+from micro_projects.community.files.exif import NOTHING, Told, parse_tags
+from micro_projects.community.files.models import File
+from micro_projects.community.files.rules import NOT_A_PHOTO
+from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.people import queries
+from micro_projects.community.people.account_file import TABLE
+from micro_projects.community.people.activation.message_actions import note_all
+from micro_projects.community.people.identity import Newcomer
+from micro_projects.community.people.models import Account
+from micro_projects.community.people.requests import rules as request_rules
+from micro_projects.community.people.roll import comparing, renewal_actions, sealing
+from micro_projects.community.people.roll import rules as roll_rules
+from micro_projects.community.people.roll.file import Checked, read
+from micro_projects.community.people.roll.rules import RollLine
+from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.places.calendar_rules import Period
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refused
+from micro_projects.kernel.subject import Subject
+from micro_projects.tables.rows import Fault
+from micro_projects.web.access import permit
+
+# From community.files.exif
+
+
+def told(stream: IO[bytes]) -> Told:
+    """What the photo in `stream` says; nothing for what is no photo. The stream is left where it began."""
+    try:
+        return parse_tags(decoding.read_exif(stream.read(rules.MOST_BYTES)))
+    except Refused:
+        return NOTHING
+    finally:
+        stream.seek(0)
+
+
+# From community.files.queries
+
+
+def of_subject(subject_id: int, *, public_only: bool = True) -> Sequence[File]:
+    """A subject's files, oldest first."""
+    query = select(File).where(File.subject_id == subject_id)
+    if public_only:
+        query = query.where(File.public)
+    return db.session.scalars(query.order_by(File.id)).all()
+
+
+# From community.files.rules
+
+HEIC = replace(NOT_A_PHOTO, code="heic")
+"""For programs of the first release, which refused such photos."""
+
+
+# From community.journal.queries
+
+
+def took_part(person_id: int, ref: Subject) -> bool:
+    """Whether a person ever acted on a subject: such a person does not decide objections to it."""
+    query = select(JournalEntry.id).where(
+        JournalEntry.subject_id == ref.id,
+        JournalEntry.subject_kind == ref.kind,
+        JournalEntry.person_id == person_id,
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
+# From community.people.account_file
+
+SAMPLE = TABLE.sample
+
+COLUMNS = TABLE.headings
+
+NEEDED = ("name", "login", "role", "place", "from")
+"""For rows that `csv_file.rows` reads, whose days are texts."""
+
+
+# From community.people.activation.message_actions
+
+
+def note(activation_id: int, now: datetime, *, arrived: bool) -> None:
+    """What became of a message; a code that did not arrive ends, so that a slip can take its place."""
+    note_all([activation_id], now, arrived=arrived)
+
+
+# From community.people.requests.actions
+
+RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。不是您本人，请马上带身份证到社区服务窗口。")
+"""No longer sent; notifications stored by earlier releases still need its translation."""
+
+
+def get_in(
+    by: Actor, person_id: int, said: Newcomer, login: str, password_hash: str, origin: str, now: datetime
+) -> Account:
+    """Always refuses; kept for existing callers. Use `send_code` or `ask`.
+
+    Name, ID number and phone number are known to relatives, so they must not be enough to set a password.
+    """
+    raise Refused(request_rules.PROOF_NEEDED)
+
+
+# From community.people.roll.actions
+
+
+def import_roll(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime) -> int:
+    """Put a file's people on a community's roll: all lines or none. How many were put."""
+    permit(by, "people.import_roll", place.id, place.path)
+    return enrol_all(by, place, lines, now)
+
+
+def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime) -> int:
+    """What `import_roll` does; the operator's command line does it too. Somebody known is not made again."""
+    known = queries.known([line.national_id for line in lines])
+    there = queries.rolls_of(list(known.values()))
+    listed = {number: there[person] for number, person in known.items() if person in there}
+    faults = already(lines, listed, place.id)
+    if faults:
+        raise Refused(roll_rules.WRONG_ROLL, count=len(faults))
+    ready = sealing.ready(comparing.renewal(place, lines, by), leave=False, arrivals=False)
+    renewal_actions.renew(by, ready, now)
+    return len(lines)
+
+
+# From community.people.roll.file
+
+
+def check(place: Place, data: bytes, now: datetime) -> Checked:
+    """Check a roll of new people: anyone without an ID number, or already on a roll, is a fault."""
+    checked = read(place, data, now)
+    lines = checked.lines
+    known = queries.known([line.national_id for line in lines if line.national_id])
+    there = queries.rolls_of(list(known.values()))
+    listed = {number: there[person] for number, person in known.items() if person in there}
+    faults = [
+        *checked.faults,
+        *roll_rules.without_number(lines),
+        *already(lines, listed, place.id),
+    ]
+    return replace(checked, faults=sorted(faults, key=lambda fault: fault.line))
+
+
+# From community.people.roll.rules
+
+ROLL_COLUMNS, ROLL_NEEDED = ROLL.headings, ROLL.needed
+
+_HERE = N_("此人已在本社区名册上。")
+
+_ELSEWHERE = N_("此人已在%(place)s的名册上；一个人只能在一个社区的名册上。")
+
+
+def already(lines: Sequence[RollLine], listed: Mapping[str, tuple[int, str]], place_id: int) -> list[Fault]:
+    """Lines of people who stand on a roll. `listed` gives, by number, the roll's place: id and name."""
+    faults = []
+    for line in lines:
+        if line.national_id in listed:
+            there, name = listed[line.national_id]
+            facts = {} if there == place_id else {"place": name}
+            faults.append(Fault(line.line, _HERE if there == place_id else _ELSEWHERE, facts))
+    return faults
+
+
+# From community.places.calendar_rules
+
+
+def never_shorter(kept: Period, fresh: Period) -> Period:
+    """`kept` after a disclosed calendar change gave `fresh`: each end the later of the two.
+
+    ValueError when they are not of one posting.
+    """
+    if kept.starts != fresh.starts:
+        raise ValueError("two periods of different notices")
+    return replace(
+        fresh,
+        ends=max(kept.ends, fresh.ends),
+        gate_confirmed=max(kept.gate_confirmed, fresh.gate_confirmed),
+        gate_unconfirmed=max(kept.gate_unconfirmed, fresh.gate_unconfirmed),
+        last_day=max(kept.last_day, fresh.last_day),
+    )
+
+
+# From community.places.models
+
+LEVELS = ("district", "subdistrict", "community", "grid")

@@ -1,0 +1,20 @@
+"""Former definitions of `micro_projects.demo`."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from micro_projects.web.formatting import ZONE
+
+# From demo.filling
+
+LAST_YEAR_BEGAN, THIS_YEAR_BEGAN = timedelta(days=400), timedelta(days=33)
+"""For programs of the first release, which played the demo back from today."""
+
+
+# From demo.meeting
+
+
+def soon(at: datetime) -> str:
+    """An instant as a date field takes it."""
+    return f"{at.astimezone(ZONE):%Y-%m-%d}"

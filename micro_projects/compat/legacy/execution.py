@@ -1,0 +1,88 @@
+"""Former definitions of `micro_projects.execution`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from sqlalchemy import func, select
+
+from micro_projects.execution.bank.models import BankLine, BankStatement
+from micro_projects.execution.bank.statements.queries import unmatched
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.funds.top_ups.queries import Waiting, to_confirm
+from micro_projects.execution.payments import queries as payment_queries
+from micro_projects.execution.payments.conditions import advance_left
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.queries import VOID_PAYMENTS
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import N_
+
+# From execution.bank.statements.queries
+
+
+def is_known(account_id: int, digest: bytes) -> int | None:
+    """The number of the statement that was imported from the same file."""
+    return db.session.scalar(
+        select(BankStatement.number).where(
+            BankStatement.account_id == account_id, BankStatement.digest == digest
+        )
+    )
+
+
+def count_undecided(account_id: int) -> int:
+    """How many wait."""
+    return counted_undecided([account_id]).get(account_id, 0)
+
+
+def counted_undecided(accounts: Collection[int]) -> dict[int, int]:
+    """How many wait, by account."""
+    query = select(BankLine.account_id, func.count()).where(BankLine.account_id.in_(accounts), unmatched())
+    return {row[0]: row[1] for row in db.session.execute(query.group_by(BankLine.account_id))}
+
+
+# From execution.ending.retention_queries
+
+
+def asked(mending_id: int) -> Money:
+    """What was asked for a mending and neither returned nor reversed."""
+    query = select(func.sum(PaymentRequest.amount)).where(
+        PaymentRequest.mending_id == mending_id, PaymentRequest.state.not_in(VOID_PAYMENTS)
+    )
+    return db.session.scalar(query) or ZERO
+
+
+# From execution.funds.top_ups.queries
+
+
+def waiting() -> Sequence[Waiting]:
+    """All that wait in cycles that run, oldest first."""
+    return [one for one, strike in to_confirm() if strike is None]
+
+
+# From execution.payments.advance_actions
+
+CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没有挣得的预付款%(amount)s。")
+"""As entries made earlier say it."""
+
+
+# From execution.payments.conditions
+
+
+def left_to_ask(contract: Contract) -> Money:
+    """What a firm whose contract ended may still ask for: its verified work, with its share of the advance."""
+    return advance_left(contract) + Money.sum(left for _, left in payment_queries.payables(contract.id))
+
+
+# From execution.payments.reversal_actions
+
+TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再付，退回年度资金。")
+"""As entries made earlier say it."""
+
+
+# From execution.project.notifications
+
+ALL_APART_BEFORE = N_(
+    "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
+)
+"""Sent no more; the letters that hold it are still read in English."""

@@ -1,0 +1,30 @@
+"""Former definitions of `micro_projects.front`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.front.indexing import project_funded
+from micro_projects.front.models import SearchEntry
+from micro_projects.front.search_queries import search_any
+from micro_projects.kernel.actor import Actor
+from micro_projects.proposals.proposal.models import Proposal
+
+# From front.indexing
+
+
+def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
+    """Index the project of an approved proposal."""
+    db.session.flush()
+    project_funded(projects.project(proposal.code), by, now)
+
+
+# From front.search_queries
+
+
+def search(terms: Sequence[str], kind: str, path: str, before: int, limit: int) -> Sequence[SearchEntry]:
+    """Entries that contain every term, newest first, before an id (0: from the newest): one statement."""
+    return search_any([terms] if terms else [], [kind] if kind else [], path, before, limit)

@@ -1,0 +1,41 @@
+"""Former definitions of `micro_projects.neighbourhood`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.neighbourhood.service_requests.clock_actions import note_all_overdue
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.queries import reported_by
+
+# From neighbourhood.lists.rules
+
+NO_LIST = Refusal(
+    "no_list_yet",
+    N_("这里还没有公布清单。"),
+    N_("急事请打社区电话；身边的事照样可以反映，由社区分派。"),
+    404,
+)
+
+
+# From neighbourhood.service_requests.clock_actions
+
+
+def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
+    """Not answered in time: disclosed with the office that let it lie, and given to the next."""
+    note_all_overdue(by, [matter], now)
+
+
+# From neighbourhood.service_requests.queries
+
+
+def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
+    """Answered matters whose reporter has not said yet whether they are solved."""
+    query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
+    return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()

@@ -1,0 +1,104 @@
+"""Former definitions of `micro_projects.proposals`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from typing import Any
+
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from wtforms.fields import SelectChoice
+
+from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.log.models import NoticeSubject
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.due_queries import Waiting, approvals
+from micro_projects.proposals.listing.queries import select_counts
+from micro_projects.proposals.proposal import owed_queries
+from micro_projects.proposals.proposal.models import Decision, Proposal
+from micro_projects.proposals.proposal.page_queries import newest_and_stopped
+
+# From proposals.due_queries
+
+
+def d3_released() -> list[Waiting]:
+    """Selected proposals whose D3 let them go, and when."""
+    return list(approvals().values())
+
+
+# From proposals.proposal.disclosure_actions
+
+D1_BEFORE = N_(
+    "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
+    "公示期内，对其中任何一件或对程序，都可以提出异议。"
+)
+"""As entries of earlier versions say it; the log is read in English too."""
+
+
+# From proposals.proposal.forms
+
+
+def one_of(words: Mapping[str, str], none: Any) -> list[SelectChoice]:
+    """The codes of a list, after the one that says none applies."""
+    return [SelectChoice("", none), *(SelectChoice(code, _l(word)) for code, word in words.items())]
+
+
+# From proposals.proposal.notifications
+
+APPEALED_BEFORE = N_(
+    "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
+)
+"""As letters of earlier versions say it; they are read in English too."""
+
+CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
+"""As letters of earlier versions say it; they are read in English too."""
+
+
+# From proposals.proposal.page_queries
+
+
+def released_at(proposal_id: int, notice_id: int) -> datetime | None:
+    """When a notice let a proposal go on."""
+    return db.session.scalar(
+        select(NoticeSubject.released_at).where(
+            NoticeSubject.notice_id == notice_id, NoticeSubject.subject_id == proposal_id
+        )
+    )
+
+
+def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
+    """A person's own proposals, the newest first: one statement."""
+    return [proposal for proposal, _stopped in newest_and_stopped(person_id, most)]
+
+
+def counts(cycle_id: int) -> dict[str, int]:
+    """How many submitted proposals of a cycle are in each state: one statement."""
+    return {row[0]: row[1] for row in db.session.execute(*_counts(cycle_id))}
+
+
+_counts = built_once(select_counts)
+
+
+def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime]]:
+    """Selected proposals below a path whose approval was disclosed as overdue."""
+    return owed_queries.owed(path, now).approvals
+
+
+# From proposals.proposal.queries
+
+
+def decisions(proposal_id: int) -> Sequence[Decision]:
+    """The decisions on what was resolved, oldest first."""
+    query = select(Decision).where(Decision.proposal_id == proposal_id)
+    return db.session.scalars(query.order_by(Decision.id)).all()
+
+
+# From proposals.proposal.urgent_actions
+
+ORDERED_BEFORE = N_(
+    "《%(title)s》等不到投票，街道按应急立项，编号%(code)s，从应急预备金里最多花%(estimate)s。"
+    "公示一天，没有成立的异议就开工；议事会下次会议决定是否追认。"
+)
+"""As notices of earlier versions say it; they are read in English too."""

@@ -1,0 +1,108 @@
+"""Former definitions of `micro_projects.supervision`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.cycles.pack import Pack
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import require_found as refusal_found
+from micro_projects.supervision.audits import rules
+from micro_projects.supervision.audits.flags import rules as flag_rules
+from micro_projects.supervision.audits.flags.money_rules import Hung
+from micro_projects.supervision.audits.flags.queries import (
+    LastMinute,
+    LatePosting,
+    Window,
+    counts,
+    cycles,
+    late_and_hung,
+    posted,
+    with_contracts,
+)
+from micro_projects.supervision.audits.flags.shown import Flag, looked
+from micro_projects.supervision.audits.models import AuditSample
+from micro_projects.web.forms import Form
+
+# From supervision.audits.flags.queries
+
+
+def packs(paths: Sequence[str]) -> dict[int, Pack]:
+    """The rule packs alone."""
+    return cycles(paths)[0]
+
+
+def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
+    """What the flags look at of each project, newest first: one statement."""
+    return with_contracts(paths, by_cycle)[0]
+
+
+def channels(paths: Sequence[str]) -> dict[str, dict[str, int]]:
+    """The votes alone."""
+    return counts(paths, ())[0]
+
+
+def last_minute(
+    paths: Sequence[str], now: datetime, windows: Sequence[Window] | None = None
+) -> list[LastMinute]:
+    """The steps alone."""
+    return counts(paths, cycles(paths)[1] if windows is None else windows)[1]
+
+
+def late_postings(paths: Sequence[str], now: datetime) -> list[LatePosting]:
+    """Notices not reported on the board within a working day."""
+    return postings(paths, now)[0]
+
+
+def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
+    """Notices that hung late, and those that hung only just before the step they guard: one statement."""
+    return late_and_hung(posted(paths), now)
+
+
+# From supervision.audits.flags.rules
+
+SOLVED = 60
+"""For programs of the first release; the flag goes by the rule pack's `solved`."""
+
+
+# From supervision.audits.flags.shown
+
+
+def found(paths: Sequence[str], now: datetime) -> list[Flag]:
+    """Every flag over the places audited, money that left first."""
+    return looked(paths, now).flags
+
+
+# From supervision.audits.queries
+
+
+def sample(audit_id: int, number: int) -> AuditSample:
+    """One of them; refused (404) when there is none."""
+    return refusal_found(db.session.get(AuditSample, (audit_id, number)), rules.NO_SAMPLE)
+
+
+# From supervision.evaluations.forms
+
+
+class Plain(Form):
+    """A button of its own."""
+
+
+# From supervision.library.forms
+
+
+class LibraryPlain(Form):
+    """A button of its own."""
+
+
+# From supervision.oversight.rules
+
+LEFT = {
+    "resigned": N_("本人辞任"),
+    "silent": N_("逾期没有会签，由下一位接替"),
+    "conflict": N_("出现利害关系"),
+    "office": N_("任职有变动"),
+    "finished": N_("项目已经了结"),
+}

@@ -1,0 +1,137 @@
+"""Former definitions of `micro_projects.voting`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from pathlib import Path
+
+from sqlalchemy import select
+
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.tables.rows import Fault, Row
+from micro_projects.voting.counting.file_count import FileCount
+from micro_projects.voting.entry.table import BALLOTS, table
+from micro_projects.voting.opening import actions as count_actions
+from micro_projects.voting.opening.import_actions import Ahead, ahead, begin, read, show
+from micro_projects.voting.paper.models import PaperEntry, PaperSerial, PaperStub
+from micro_projects.voting.rounds.models import Round
+from micro_projects.voting.rounds.queries import select_to_vote
+from micro_projects.voting.rounds.record_content import Content
+from micro_projects.web.access import permit
+
+# From voting.codes.queries
+
+
+def person_of(entry_id: int) -> int:
+    """Whose roll entry it is."""
+    return db.session.get_one(RollEntry, entry_id).person_id
+
+
+# From voting.entry.queries
+
+
+def entered_by(round_id: int, serials: Sequence[str]) -> Mapping[str, list[int]]:
+    """Who has read each of these ballots: one statement for each 500."""
+    found: dict[str, list[int]] = {}
+    for start in range(0, len(serials), 500):
+        query = select(PaperEntry.serial, PaperEntry.by_id).where(
+            PaperEntry.round_id == round_id,
+            PaperEntry.serial.in_(serials[start : start + 500]),
+            PaperEntry.undone_at.is_(None),
+        )
+        for one, by_id in db.session.execute(query):
+            found.setdefault(one, []).append(by_id)
+    return found
+
+
+def known(round_id: int, serials: Sequence[str]) -> dict[str, bool]:
+    """Which of these serials are of the round, and whether each was cancelled: one statement for each 500."""
+    found: dict[str, bool] = {}
+    for start in range(0, len(serials), 500):
+        query = select(PaperSerial.serial, PaperSerial.cancelled).where(
+            PaperSerial.round_id == round_id,
+            PaperSerial.serial.in_(serials[start : start + 500]),
+            PaperSerial.run_id.is_(None),
+        )
+        found |= {row[0]: row[1] for row in db.session.execute(query)}
+    return found
+
+
+# From voting.entry.table
+
+COLUMNS = BALLOTS.headings
+
+COLUMNS_READ = len(COLUMNS)
+
+
+def rows(data: bytes) -> tuple[list[Row], list[Fault]]:
+    """Every line with something in it, and the lines that cannot be read at all."""
+    found = table(data)
+    return found.rows, found.faults
+
+
+# From voting.keepers.pages
+
+KEEPER_COLUMNS = 3
+
+
+# From voting.opening.import_actions
+
+
+def import_round(path: str | Path, community: str, by: Actor, now: datetime) -> Round:
+    """Read, count and store a ``.pb`` file, or a round's JSON, as a counted round of `community`, inside one act.
+
+    Refused when the file cannot be read or counted, or holds an amount that is no whole number of cents.
+    """
+    return bring_in(by, places.place(community), read(path), now)
+
+
+def bring_in(by: Actor, place: Place, counted: FileCount, now: datetime, found: Ahead | None = None) -> Round:
+    """Store a counted file: list, cast-vote records, tally, allocation, explanations. `found`: by `ahead`."""
+    permit(by, "round.import", place.id, place.path)
+    found = found or ahead(counted)
+    round_ = begin(place, counted, now)
+    ballots = [Content(ballot) for ballot, times in counted.file.ballots for _ in range(times)]
+    count_actions.keep_records(round_, ballots)
+    count_actions.keep_result(round_, found.counted, found.explanations)
+    count_actions.check(round_)
+    show(by, round_, counted, now)
+    return round_
+
+
+# From voting.paper.sheet_queries
+
+
+def stubs(round_id: int, first: int, last: int) -> Sequence[PaperStub]:
+    """The stubs of a range, in order."""
+    query = select(PaperStub).where(PaperStub.round_id == round_id, PaperStub.number.between(first, last))
+    return db.session.scalars(query.order_by(PaperStub.number)).all()
+
+
+# From voting.rounds.queries
+
+
+def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
+    """Open rounds in which one of these entries may vote and has not, soonest end first."""
+    return db.session.scalars(select_to_vote(entry_ids, now)).all()
+
+
+# From voting.rounds.telling
+
+LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投票。")
+"""Letters of the first release say so; a slip of paper must not."""
+
+
+# From voting.samples.queries
+
+
+def samples_person_of(entry_ids: Sequence[int]) -> dict[int, int]:
+    """Whose roll entries these are."""
+    query = select(RollEntry.id, RollEntry.person_id).where(RollEntry.id.in_(entry_ids))
+    return {row[0]: row[1] for row in db.session.execute(query)}
