@@ -227,6 +227,7 @@ def test_going_back_is_refused_while_one_is_matched_whole(bank: Bank, database_u
     stamp(database_url)
     with pytest.raises(ValueError, match="line of the bank"):
         migrations.downgrade(db.engine, "0045")
+    migrations.upgrade(db.engine)  # the steps before the refused one were taken
     says(bank, "1/1/undo")
     db.session.close()
     migrations.downgrade(db.engine, "0045")
