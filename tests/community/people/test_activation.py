@@ -95,7 +95,7 @@ def test_a_new_slip_ends_the_old_one_and_each_expires(client, app, slip, clock):
 def test_wrong_codes_are_limited_and_right_ones_never(client, slip):
     _person, code = slip
     changed = "2" if code[3] != "2" else "3"
-    assert "抄错了" in typed(client, code[:3] + changed + code[4:]).text
+    assert "激活码有误" in typed(client, code[:3] + changed + code[4:]).text
     wrong = next(iter(actions.draw([0]).values()))
     for _ in range(10):
         assert typed(client, wrong).status_code == 422
