@@ -1,5 +1,4 @@
 """Flask extension instances."""
 
-from micro_projects.db.session import Base, db
-
-__all__ = ["Base", "db"]
+from micro_projects.db.session import Base as Base
+from micro_projects.db.session import db as db

@@ -139,7 +139,7 @@ class _AliasLoader(SourceFileLoader):
             new_module, new_name = aliases[name]
             message = f"{module.__name__}.{name} is now {new_module}.{new_name}"
             warnings.warn(message, DeprecationWarning, stacklevel=2)
-            return getattr(import_module(new_module), new_name)
+            return getattr(__import__(new_module, fromlist=[new_name]), new_name)  # it may be a submodule
 
         vars(module)["__getattr__"] = find_old_name
         super().exec_module(module)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import Any
+from typing import Any, TypeVar, cast
 
 Function = Callable[..., Any]
+F = TypeVar("F", bound=Function)
 
 
 def _both(is_older: Function, older: Function) -> Callable[[Function], Function]:
@@ -45,6 +46,27 @@ def _packs(today: Function, lines: Any) -> Any:
     from flask_babel import gettext as _
 
     return today([SimpleNamespace(title=_("规则"), lines=lines)], None) if lines else []
+
+
+def accept_single_claim(pay: F) -> F:
+    """For `demo.executing.pay`, which took ``work, what, amount`` instead of a list of them."""
+
+    def is_old(*args: Any, **named: Any) -> bool:
+        return len(args) + len(named) == 4
+
+    def call(today: Function, stage: Any, work: Any, what: str, amount: Any) -> Any:
+        return today(stage, [(work, what, amount)])
+
+    return cast(F, _both(is_old, call)(pay))
+
+
+def accept_code_keyword(see_through: F) -> F:
+    """For `demo.proposing.see_through`, which took one ``code`` instead of several."""
+
+    def call(today: Function, stage: Any, code: str, **named: Any) -> Any:
+        return today(stage, code, **named)
+
+    return cast(F, _both(lambda *args, **named: "code" in named, call)(see_through))
 
 
 _TO_ONE = _both(

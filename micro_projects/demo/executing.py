@@ -8,6 +8,7 @@ from datetime import datetime, time, timedelta
 from itertools import cycle
 
 from micro_projects.community.people.models import Account
+from micro_projects.compat.signatures import accept_single_claim
 from micro_projects.demo import meeting, proposing
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.stage import Stage
@@ -215,6 +216,7 @@ def contract(stage: Stage, works: Sequence[Work]) -> None:
     pay(stage, [(work, "advance", work.advance) for work in works])
 
 
+@accept_single_claim
 def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelta = PAUSE) -> None:
     """X7: asked for by the contractor, verified by a worker, released by finance: three people, one after the other."""
     paths = []

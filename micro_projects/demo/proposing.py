@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from functools import partial
 
+from micro_projects.compat.signatures import accept_code_keyword
 from micro_projects.demo.ideas import Idea
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.stage import Stage
@@ -51,6 +52,7 @@ def screen(stage: Stage, code: str, *, ground: str = "", reason: str) -> None:
     stage.step("P4", "初审未通过" if ground else "初审通过", page)
 
 
+@accept_code_keyword
 def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲花路 18 号门口）") -> Page:
     """Notices' days: on the board together, run to their last minute, letter box looked into, gates opened."""
     worker = stage.by("worker1")

@@ -1,4 +1,4 @@
-"""A year that the first release played, by its own code (`first_release.py`), is taken over whole."""
+"""Data folders made by earlier releases (`first_release.py`, `second_release.py`) are migrated without loss."""
 
 from __future__ import annotations
 
@@ -26,8 +26,7 @@ from micro_projects.ops import doctor
 from support.client import Client
 from support.founded import PASSWORD
 
-KEPT = Path(__file__).with_name("first_release.tar.xz")
-OPENED = KEPT.with_name("first_release_opened.txt")
+OPENED = Path(__file__).with_name("first_release_opened.txt")
 """What that release itself opened of it: for whom (``-``: anybody), the address, its type, and the keys of JSON."""
 HERE = "http://127.0.0.1"
 A_KIND = 1
@@ -35,9 +34,9 @@ A_KIND = 1
 
 
 @pytest.fixture
-def left(home: Path) -> datetime:
-    """The first release's data folder, in place; when it was left."""
-    return snapshot.unpack(home, file=KEPT)
+def left(home: Path, release: str) -> datetime:
+    """Unpack the release's data folder and return the time at which it was left."""
+    return snapshot.unpack(home, file=Path(__file__).with_name(f"{release}.tar.xz"))
 
 
 @pytest.fixture
@@ -76,6 +75,7 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("release", ["first_release", "second_release"])
 def test_it_is_whole_after_init_and_its_pages_open(
     before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client
 ) -> None:
@@ -92,6 +92,7 @@ def test_it_is_whole_after_init_and_its_pages_open(
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("release", ["first_release"])
 def test_what_the_first_release_opened_opens_with_every_key(migrated: None, app: Flask) -> None:
     clients = {"-": app.test_client()}
     for who, path, kind, *had in map(str.split, OPENED.read_text(encoding="utf-8").splitlines()):

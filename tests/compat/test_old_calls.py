@@ -7,8 +7,9 @@ from types import SimpleNamespace
 import pytest
 
 from micro_projects.community.letters.models import Letter
+from micro_projects.compat.signatures import accept_code_keyword, accept_single_claim
 from micro_projects.extensions import db
-from micro_projects.web.acting import act
+from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.founded
@@ -18,10 +19,21 @@ def test_what_takes_several_people_today_still_takes_one(inside, founded, clock)
         letters = import_module("micro_projects.voting.paper_letters")
     one, other = (founded.actor(login, clock.now()).id for login in ("resident01", "resident02"))
     round_ = SimpleNamespace(code="FT-LH-2026-R1", unit="person")
-    with act() as now:
+    with begin_write() as now:
         letters.handed_in(one, round_, now)
         letters.handed_in([other], round_, now)
     assert {letter.person_id for letter in db.session.query(Letter) if round_.code in letter.url} == {
         one,
         other,
     }
+
+
+def test_demo_steps_accept_their_first_signatures() -> None:
+    pay = accept_single_claim(lambda stage, claims, pause=None: claims)
+    assert (
+        pay("stage", "work", "advance", 5)
+        == pay("stage", [("work", "advance", 5)])
+        == [("work", "advance", 5)]
+    )
+    see_through = accept_code_keyword(lambda stage, *codes: codes)
+    assert see_through("stage", code="D1") == see_through("stage", "D1") == ("D1",)

@@ -2,33 +2,22 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
+from importlib import import_module
 from pathlib import Path
 
 import click
+import pytest
 from flask import Flask
 
 from micro_projects.cli.main import attach
 from micro_projects.kernel.hooks import calls
 
-HERE = Path(__file__).parent
-REFUSALS = """
-import sys, warnings
-warnings.simplefilter("ignore")
-from importlib import import_module
-for line in open(sys.argv[1]):
-    module, said = line.split(": ", 1)
-    for name, was in (one.split("=") for one in said.split()):
-        refusal = getattr(import_module(f"micro_projects.{module}"), name)
-        if was != f"{refusal.code},{refusal.status}":
-            print(module, name, was, "is now", refusal.code, refusal.status)
-"""
+HERE = Path(__file__).parent / "release_0_1_0"
 
 
 def released(what: str) -> dict[str, list[str]]:
     """The lines of a list: ``name: word word``."""
-    lines = (HERE / f"public_{what}.txt").read_text(encoding="utf-8").splitlines()
+    lines = (HERE / f"{what}.txt").read_text(encoding="utf-8").splitlines()
     return {name: words.split() for name, _, words in (line.rpartition(":") for line in lines)}
 
 
@@ -39,10 +28,12 @@ def test_every_route_takes_its_method_under_its_name(app: Flask) -> None:
     assert {(rule, one) for rule, every in released("routes").items() for one in every} - there == set()
 
 
+@pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning")
 def test_every_refusal_has_its_code_and_status() -> None:
-    command = [sys.executable, "-c", REFUSALS, HERE / "public_refusals.txt"]
-    asked = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert asked.stdout + asked.stderr == ""
+    for module, refusals in released("refusals").items():
+        for name, was in (one.split("=") for one in refusals):
+            refusal = getattr(import_module(f"micro_projects.{module}"), name)
+            assert f"{refusal.code},{refusal.status}" == was, (module, name)
 
 
 def test_every_call_is_answered_and_every_event_heard(app: Flask) -> None:

@@ -1,0 +1,204 @@
+"""Every module path, name and argument of releases 0.1.0 (3c01de6) and 0.2.0 (1d5b4ee) still works.
+
+The lists in `release_*/` were made from those commits. Only the removed tuning helpers are left out of them.
+"""
+
+import inspect
+import re
+import subprocess
+import sys
+from functools import reduce
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+from micro_projects.compat.imports import MOVED_MODULES, MOVED_NAMES
+from micro_projects.compat.signatures import OLD_SIGNATURES
+from micro_projects.disclosure.open_data.tables.dictionary import TABLES
+from support.code import ROOT
+
+pytestmark = pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning")
+ADAPTED_IN_PLACE = {("demo.executing", "pay"), ("demo.proposing", "see_through")}
+
+
+def read_list(name, release="0_1_0"):
+    """Read lines of the form ``module: text``."""
+    lines = (Path(__file__).parent / f"release_{release}" / f"{name}.txt").read_text("utf-8").splitlines()
+    return {module: text for module, _, text in (line.partition(":") for line in lines)}
+
+
+def load(module):
+    return import_module(f"micro_projects.{module}")
+
+
+def parse_signatures(text):
+    """Parse ``name(first,second=,*named=)``: ``=`` marks a default, ``*`` a keyword-only argument."""
+    return dict(re.findall(r"(\S+)\((\S+)\)", text))
+
+
+def run_python(*arguments):
+    return subprocess.run([sys.executable, *arguments], cwd=ROOT, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize("release", ["0_1_0", "0_2_0"])
+def test_every_released_name_resolves(release):
+    """If this fails, add a line to `micro_projects/compat/moved_names.txt` or `moved_modules.txt`."""
+    missing = []
+    for path, names in read_list("names", release).items():
+        module = load(path)
+        missing += [f"{path}:{name}" for name in names.split() if not hasattr(module, name)]
+    assert missing == []
+
+
+def test_no_old_module_path_has_been_reused():
+    files = {name: ROOT.joinpath(*name.split(".")) for name in MOVED_MODULES}
+    reused = [
+        n for n, path in files.items() if path.with_suffix(".py").exists() or (path / "__init__.py").exists()
+    ]
+    assert reused == []
+
+
+def test_every_old_name_leads_to_its_replacement():
+    wrong = [
+        f"{module}:{old}"
+        for module, aliases in MOVED_NAMES.items()
+        for old, (new_module, new) in aliases.items()
+        if getattr(import_module(module), old) is not getattr(import_module(new_module), new)
+    ]
+    assert wrong == []
+
+
+@pytest.mark.parametrize("old", ["people.roll_rules", "web.show", "audits.answers", "clockwork"])
+def test_an_old_path_gives_the_current_module_unchanged_and_warns(old):
+    current = load(old)
+    before = dict(vars(current))
+    del sys.modules[f"micro_projects.{old}"]
+    with pytest.warns(DeprecationWarning, match=f"{old} is now {current.__name__}") as warned:
+        assert load(old) is current is sys.modules[current.__name__]
+    assert len(warned) == 1
+    assert vars(current) == before
+    assert current.__spec__.name == current.__name__
+
+
+def test_an_old_name_warns_and_comes_with_a_star_import():
+    from micro_projects.db.types import MoneyType
+
+    with pytest.warns(
+        DeprecationWarning, match="extensions.MoneyType is now micro_projects.db.types.MoneyType"
+    ):
+        assert load("extensions").MoneyType is MoneyType
+    assert {"db", "MoneyType", "write_transaction"} <= set(load("extensions").__all__)
+    assert {"built_once", "starts_with"} <= set(load("statements").__all__)
+
+
+def test_an_old_package_prefers_its_own_submodule_to_a_newer_package_of_that_name():
+    load("supervision.audits.acts")
+    from micro_projects.audits import acts
+
+    assert acts is load("supervision.audits.acts.words")
+
+
+def test_an_adapted_function_is_seen_only_under_the_old_path(monkeypatch):
+    current = load("voting.paper.notifications")
+    function = current.handed_in
+    old = load("voting.paper_letters")
+    assert old.handed_in is not function
+    assert current.handed_in is load("voting.paper.letters").handed_in is function
+    monkeypatch.setattr(old, "marker", 1, raising=False)
+    assert current.marker == 1
+
+
+def test_the_packages_of_the_first_release_are_listed_and_importable():
+    rooms = load("rooms").ROOMS
+    assert (rooms[0], rooms[-1]) == ("web", "front")
+    assert all(load(name) for name in rooms)
+
+
+def test_unknown_modules_and_names_still_fail():
+    with pytest.raises(ImportError):
+        from micro_projects.people import no_such_module  # noqa: F401
+    with pytest.raises(ImportError):
+        from micro_projects.extensions import no_such_name  # noqa: F401
+
+
+def test_an_argument_is_accepted_under_its_released_name():
+    from micro_projects.execution.funds.rules import split
+    from micro_projects.kernel.money import Money
+
+    assert split(Money(30), held=[Money(100), Money(200)]) == [Money(10), Money(20)]
+
+
+def test_every_function_accepts_its_released_arguments():
+    wrong = []
+    for module, text in read_list("arguments").items():
+        for name, arguments in parse_signatures(text).items():
+            if (
+                name in OLD_SIGNATURES.get(f"micro_projects.{module}", ())
+                or (module, name) in ADAPTED_IN_PLACE
+            ):
+                continue
+            one = reduce(getattr, name.split("."), load(module))
+            renamed = getattr(one.__init__ if isinstance(one, type) else one, "renamed", {})
+            every = {renamed.get(a.strip("*="), a.strip("*=")): a for a in arguments.split(",")}
+            placed = [a for a, how in every.items() if how[0] != "*"]
+            signature = inspect.signature(one)
+            first = [a.name for a in signature.parameters.values() if a.kind is a.POSITIONAL_ONLY]
+            try:
+                signature.bind(
+                    *first, **{a: a for a, how in every.items() if how[-1] != "=" and a not in first}
+                )
+                bound = signature.bind(*placed, **{a: a for a in every if a not in placed}).arguments
+                assert all(bound.get(a) == a for a in placed), "the order has changed"
+            except (TypeError, AssertionError) as error:
+                wrong.append(f"{module}:{name}: {error}")
+    assert wrong == []
+
+
+def test_every_named_tuple_unpacks_as_released():
+    """Fields added later go after the one named by `@unpacks_until`."""
+    arguments = read_list("arguments")
+    for module, names in read_list("tuples").items():
+        released = parse_signatures(arguments[module])
+        for name in names.split():
+            kind = getattr(load(module), name)
+            fields = tuple(released[name].replace("=", "").split(","))
+            every = list(inspect.signature(kind).parameters)
+            for one in (kind(*fields), kind(*every), kind._make(every)):
+                assert one == fields == kind._fields, (module, name)
+                assert one._asdict() == dict(zip(fields, fields, strict=True)), (module, name)
+            assert [getattr(one, field) for field in every] == every, (module, name)
+
+
+def test_open_data_columns_keep_their_released_order():
+    for table, columns in read_list("columns").items():
+        assert list(TABLES[table].names[: len(columns.split())]) == columns.split()
+
+
+@pytest.mark.integration
+def test_the_old_entry_point_runs_and_prints_the_version():
+    from micro_projects import __version__
+
+    run = run_python("-c", "from micro_projects.commands import main; main()", "--version")
+    assert (run.returncode, run.stdout) == (0, f"micro-projects {__version__}\n"), run.stderr
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("module", ["micro_projects.verifying", "micro_projects.verification.verifying"])
+def test_the_verifier_runs_as_a_module_under_both_paths(module):
+    run = run_python("-m", module, "--help")
+    assert run.returncode == 0, run.stderr
+    assert "--witness" in run.stdout
+
+
+@pytest.mark.integration
+def test_gunicorn_accepts_the_advertised_configuration():
+    run = run_python(
+        "-m",
+        "gunicorn",
+        "-c",
+        "python:micro_projects.cores",
+        "--check-config",
+        "wsgiref.simple_server:demo_app",
+    )
+    assert run.returncode == 0, run.stderr
