@@ -17,12 +17,12 @@ bp = Blueprint("demo", __name__)
 STATIONS = {
     "proposing": (N_("正在征集提案"), N_("提交一个提案")),
     "talking": (N_("正在商议"), N_("看提案，说说看法")),
-    "council": (N_("议事会正在表决"), N_("查看议事会开会")),
+    "council": (N_("议事会正在表决"), N_("旁听议事会")),
     "voting": (N_("居民正在投票"), N_("投一票")),
     "counted": (N_("票已经计完"), N_("看结果")),
     "decided": (N_("街道已经审定，就要动工"), N_("查看本年度")),
     "building": (N_("正在施工"), N_("查看工程和付款")),
-    "in_use": (N_("已经验收，正在使用"), N_("查看钱花了多少")),
+    "in_use": (N_("已经验收，正在使用"), N_("查看支出")),
     "ended": (N_("这一年办完了"), N_("查看这一年")),
 }
 """Where a community can stand, in the order of the year, and what a visitor can do there."""

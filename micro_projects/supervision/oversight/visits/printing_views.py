@@ -28,7 +28,7 @@ def _visit(code: str) -> Document:
     project, contract = whole.project, whole.contract
     columns = [
         (_("序号"), "text"),
-        (_("查看什么"), "text"),
+        (_("查看内容"), "text"),
         *((_(word), "text") for word in rules.FOUND.values()),
         (_("说明"), "blank"),
     ]
