@@ -172,7 +172,7 @@ def _may_appeal(sheet: ProposalPage, now: datetime) -> bool:
     return sheet.d1_ends is None or now < sheet.d1_ends or is_appeal_extended(sheet, now)
 
 
-def is_appeal_extended(sheet: Sheet, now: datetime) -> bool:
+def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
     """Whether the stored deadline to appeal has passed but is about to be extended for an outage."""
     notice = (
         queries.first_notice(sheet.cycle.id, "D1") if sheet.was_down and sheet.cycle.state == "open" else None
