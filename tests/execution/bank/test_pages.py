@@ -179,7 +179,7 @@ def test_a_column_that_the_bank_calls_otherwise_is_told_by_hand(bank: Bank, clie
     finance, day = signed_in(client, "finance"), bank.today().isoformat()
     lines = f"哪天,付了,收了,余额,对方户名,摘要,网点\n{day},4000.00,,96000.00,青禾一号工程有限公司,预付款,莲花支行\n"
     page = upload(finance, lines.encode(), look="1").get_data(as_text=True)
-    assert "设置列的含义" in page
+    assert "这些列是什么" in page
     token = re.search('name="token" value="([^"]+)"', page)[1]
     told = {"heading": ["哪天", "付了", "收了", "网点"], "column": ["on", "out", "in", ""]}
     page = finance.post(f"{HERE}/statements/new", data={"token": token, "look": "1", **told}).text
