@@ -33,7 +33,7 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
         try:
             connection = _begin(session, engine, shared)
             if connection.dialect.name == "postgresql":
-                _postgresql().take_turn(connection, shared)
+                _postgresql().acquire_write_lock(connection, shared)
             yield
             session.commit()
         except BaseException:
