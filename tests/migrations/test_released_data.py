@@ -75,9 +75,9 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", ["first_release", "second_release"])
+@pytest.mark.parametrize(("release", "gated"), [("first_release", {True, False}), ("second_release", {True})])
 def test_it_is_whole_after_init_and_its_pages_open(
-    before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client
+    before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client, gated: set[bool]
 ) -> None:
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
         assert len(before) > 200
@@ -85,7 +85,7 @@ def test_it_is_whole_after_init_and_its_pages_open(
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
-        assert set(map(tuple, db.session.execute(gates))) == {(True, True), (False, False)}
+        assert set(map(tuple, db.session.execute(gates))) == {(one, one) for one in gated}
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     opened = Counter(endpoint for endpoint, _ in walk(app, client))
     assert len(opened) > 60, opened

@@ -39,3 +39,13 @@ def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
     """Answered matters whose reporter has not said yet whether they are solved."""
     query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
     return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
+
+
+# From neighbourhood.indicators.queries
+
+ACCOUNTS = {
+    "granted": ("grant", "brought"),
+    "committed": ("committed", "contracted"),
+    "paid": ("paid",),
+    "returned": ("returned", "carried"),
+}
