@@ -20,6 +20,7 @@ from micro_projects.community.people import account_file_actions
 from micro_projects.community.people.account_file import RoleLine, in_turns
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.deliberation.forums import draw_actions
@@ -38,7 +39,6 @@ from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.server.scheduler import tick
 from micro_projects.voting.counting import Ballot
@@ -53,7 +53,7 @@ from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.voting.samples import actions as samples
 from micro_projects.web.transactions import begin_write
 from support import papers, rundir
-from support.boards import HEARD, hang
+from support.boards import HANG
 from support.databases import Databases
 from support.staging import staged
 from support.voting import Story
@@ -118,7 +118,7 @@ def cast(round_: Round, *, alike: bool = False) -> None:
 
 def opened(watch: Watch, story: Story) -> None:
     """A round frozen and opened, its sealed ballots cast."""
-    calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+    HANG.register()
     with watch.away():
         without_clues()
         story.open_cycle()
@@ -184,7 +184,7 @@ def play_void(watch: Watch) -> None:
 def play_end(watch: Watch) -> None:
     """What the end of a cycle does where no proposal came to a vote."""
     with community(watch, 0) as story:
-        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        HANG.register()
         with watch.away():
             story.open_cycle(min_turnout=0)
             for n in range(PROPOSALS):
@@ -193,9 +193,9 @@ def play_end(watch: Watch) -> None:
         cycle, more = story.cycle, True
         while more:
             with begin_write() as now:
-                more = any(calls.emit("cycle_ending", "cycle", cycle, CLOCK_ACTOR, now))
+                more = any(cycle_hooks.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
         with begin_write() as now:
-            calls.emit("cycle_ended", "cycle", cycle, CLOCK_ACTOR, now)
+            cycle_hooks.cycle_ended.emit(cycle, CLOCK_ACTOR, now)
 
 
 def play_conversation(watch: Watch) -> None:
@@ -247,7 +247,7 @@ def play_staff(watch: Watch) -> None:
 def play_council(watch: Watch) -> None:
     """From the notice of all proposals, through a session left open and one that advances some, to their notice."""
     with community(watch, 0) as story:
-        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        HANG.register()
         with watch.away():
             story.open_cycle()
             made = [story.propose(f"项目{n}", 10_000 + 70 * n) for n in range(PROPOSALS)]
@@ -312,7 +312,7 @@ def play_forum(watch: Watch) -> None:
 def play_bank(watch: Watch) -> None:
     """A year's statement of the account that a community pays from."""
     with community(watch, 0) as story:
-        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+        HANG.register()
         bank, drawn = Bank(story.app, story.clock, story.founded), random.Random(1)
         with watch.away():
             bank.begin().to_execution()

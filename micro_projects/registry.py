@@ -12,7 +12,6 @@ from types import ModuleType
 from flask import Blueprint
 
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
-from micro_projects.kernel.hooks import calls
 
 PACKAGES = {
     "web": "web",
@@ -80,14 +79,12 @@ def _import_all(pattern: str) -> None:
 
 
 def connect() -> None:
-    """Register what each package answers and hears (``hooks``), and what it discloses (``disclosures.KINDS``)."""
+    """Register each package's hook implementations (``hooks.BINDINGS``) and disclosures (``disclosures.KINDS``)."""
     for module in modules("disclosures"):
         for kind in module.KINDS:
             disclosure_kinds.register(kind)
         for key, table in getattr(module, "CODES", {}).items():
             disclosure_codes.register(key, table)
     for module in modules("hooks"):
-        for (name, kind), function in module.ANSWERS.items():
-            calls.answer(name, kind, function)
-        for name, kind, function in getattr(module, "LISTENS", ()):
-            calls.listen(name, kind, function)
+        for binding in module.BINDINGS:
+            binding.register()

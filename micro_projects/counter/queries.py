@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import Select, and_, case, exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.activation import queries as slips
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
@@ -17,7 +18,6 @@ from micro_projects.cycles.queries import asks
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.codes.models import BoothShift
@@ -154,11 +154,11 @@ def notice_at(log: str, index: int) -> str | None:
 
 def thing(code: str) -> Thing | None:
     """A proposal, project, round … or a notice, by the code that stands on paper; a project before its proposal."""
-    kinds = calls.kinds("describe")  # the index of codes begins with the kind
+    kinds = letter_hooks.describe_subjects.kinds()  # the index of codes begins with the kind
     query = select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.kind.in_(kinds), SubjectRow.code == code)
     row = db.session.execute(query.order_by(SubjectRow.kind)).first()
     if row is not None:
-        described = calls("describe", row.kind, [row.id]).get(row.id)
+        described = letter_hooks.describe_subjects(row.kind, [row.id]).get(row.id)
         return Thing(row.kind, described.url) if described else None
     if db.session.scalar(select(Notice.id).where(Notice.code == code)) is not None:
         return Thing("notice", f"/notices/{code}")

@@ -9,13 +9,13 @@ from sqlalchemy import delete
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import pack_rules, queries, rules
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import LABELS, Pack
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -92,7 +92,7 @@ def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()
-    calls.emit("cycle_opened", "cycle", cycle, by, now)
+    cycle_hooks.cycle_opened.emit(cycle, by, now)
 
 
 def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
@@ -105,12 +105,12 @@ def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
         phase.starts_at += timedelta(days=days)
         phase.ends_at = phase.ends_at and phase.ends_at + timedelta(days=days)
     journal.write_audit_entry(by, "cycle.postpone", cycle.ref, now, days=days)
-    calls.emit("cycle_postponed", "cycle", cycle, days, now)
+    cycle_hooks.cycle_postponed.emit(cycle, days, now)
 
 
 def end_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Every proposal and project is final (C3): the clock ends the cycle."""
     permit(by, "cycle.end", cycle.place_id, cycle.path)
-    require(not any(calls.emit("cycle_unfinished", "cycle", cycle.id)), rules.NOT_FINISHED)
+    require(not any(cycle_hooks.check_cycle_unfinished.emit(cycle.id)), rules.NOT_FINISHED)
     journal.apply_transition(cycle, MACHINE, "end", by=by, at=now)
-    calls.emit("cycle_ended", "cycle", cycle, by, now)
+    cycle_hooks.cycle_ended.emit(cycle, by, now)

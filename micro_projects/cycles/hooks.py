@@ -10,8 +10,11 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.cycles import actions, queries
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.desk import empty_offices
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
@@ -19,6 +22,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.access import may
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
@@ -89,12 +93,11 @@ def _address(cycle: Cycle) -> dict[str, object]:
     return {"place": cycle.code.rpartition("-")[0], "year": cycle.year}
 
 
-ANSWERS = {
-    ("describe", "cycle"): describe,
-    ("agenda_due", "cycle.open"): agenda_due,
-    ("motion_decided", "cycle.open"): motion_decided,
-    ("interested", "cycle"): interested,
-    ("desk", "cycles"): desk,
-    ("desk", "cycles.offices"): empty_offices,
-}
-LISTENS = ()
+BINDINGS = (
+    letter_hooks.describe_subjects.bind("cycle", describe),
+    cycle_hooks.list_due_motions.bind("cycle.open", agenda_due),
+    cycle_hooks.apply_motion_decision.bind("cycle.open", motion_decided),
+    journal_hooks.find_interested_people.bind("cycle", interested),
+    web_hooks.list_desk_items.bind("cycles", desk),
+    web_hooks.list_desk_items.bind("cycles.offices", empty_offices),
+)

@@ -9,16 +9,16 @@ from sqlalchemy import ColumnElement
 
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import actions, queries, telling
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.jobs import Due, Job
 
 
 def finished(now: datetime) -> Iterator[Due]:
     """Open cycles past their proposing window with nothing unfinished."""
     for cycle_id, ends in queries.past_proposing(now, _waits()):
-        if not any(calls.emit("cycle_unfinished", "cycle", cycle_id)):
+        if not any(cycle_hooks.check_cycle_unfinished.emit(cycle_id)):
             yield Due(str(cycle_id), ends)
 
 
@@ -27,18 +27,18 @@ def _waits() -> list[ColumnElement[bool]]:
 
     All but the first are asked by the phase, so only where that is over.
     """
-    first = calls.emit("cycle_waits", "cycle", Cycle.id)[-1:]
-    return first + calls.emit("cycle_waits", "cycle", Phase.cycle_id)[-2::-1]
+    first = cycle_hooks.select_cycle_unfinished.emit(Cycle.id)[-1:]
+    return first + cycle_hooks.select_cycle_unfinished.emit(Phase.cycle_id)[-2::-1]
 
 
 def wind_up(due: Due, now: datetime) -> bool:
     """Where much ends with it, a part of that."""
     cycle = queries.by_id(int(due.key))
-    return _may_end(cycle) and any(calls.emit("cycle_ending", "cycle", cycle, CLOCK_ACTOR, now))
+    return _may_end(cycle) and any(cycle_hooks.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
 
 
 def _may_end(cycle: Cycle) -> bool:
-    return cycle.state == "open" and not any(calls.emit("cycle_unfinished", "cycle", cycle.id))
+    return cycle.state == "open" and not any(cycle_hooks.check_cycle_unfinished.emit(cycle.id))
 
 
 def end(due: Due, now: datetime) -> None:

@@ -12,10 +12,10 @@ from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.delivery.queries import announced
 from micro_projects.community.journal.waiting import NOW, Moment, any_of
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
@@ -39,7 +39,9 @@ def _untold(now: Moment) -> Select[Phase]:
         select(Phase)
         .join(Cycle, Cycle.id == Phase.cycle_id)
         .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now, Phase.ends_at > now)
-        .where(case((untold, calls("pack_passed", "cycle")), else_=false()))  # the notices are read last
+        .where(
+            case((untold, cycle_hooks.select_rule_pack_released()), else_=false())
+        )  # the notices are read last
     )
 
 
@@ -67,7 +69,7 @@ def tell(due: Due, now: datetime) -> None:
     delivery.announce(
         place, cycle.ref, occasion, sentence, f"/c/{place.code}/{cycle.year}/proposals/new", until, now
     )
-    calls.emit("proposing_told", "cycle", cycle, until, now)
+    cycle_hooks.proposing_announced.emit(cycle, until, now)
 
 
 JOB = Job("cycle.tell", proposing, tell, among=lambda: any_of(_untold(NOW)))

@@ -12,11 +12,11 @@ from micro_projects.compat.signatures import accept_single_claim
 from micro_projects.demo import meeting, proposing
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.stage import Stage
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
@@ -118,7 +118,7 @@ def supervisors(stage: Stage, code: str) -> list[str]:
     from micro_projects.extensions import db
 
     with stage.app.app_context():
-        drawn = sorted(calls("supervisors", "project", projects.project(code).id))
+        drawn = sorted(project_hooks.find_project_supervisors(projects.project(code).id))
         logins = [db.session.get_one(Account, person).login for person in drawn]
         return [login.removeprefix(stage.cast.mark) for login in logins]
 

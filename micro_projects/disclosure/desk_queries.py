@@ -12,13 +12,13 @@ from sqlalchemy.sql.elements import ColumnElement
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
-from micro_projects.kernel.hooks import calls
 
 ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
 
@@ -64,8 +64,10 @@ def _outdated() -> ColumnElement[bool]:
 
 def _wanted() -> ColumnElement[bool]:
     """Whether what a lot was prepared for still waits for it."""
-    purposes = calls.kinds("lot_wanted")
-    return case(*((Lot.purpose == one, calls("lot_wanted", one)) for one in purposes), else_=true())
+    purposes = disclosure_hooks.select_lot_needed.kinds()
+    return case(
+        *((Lot.purpose == one, disclosure_hooks.select_lot_needed(one)) for one in purposes), else_=true()
+    )
 
 
 def is_wanted(lot: Lot) -> bool:

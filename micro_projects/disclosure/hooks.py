@@ -6,10 +6,16 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, exists
 
+from micro_projects.community.letters import hooks as followers
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people import queries as people
+from micro_projects.community.places import hookspecs as place_hooks
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure import desk
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log import standing
@@ -23,6 +29,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import build_message
 
 PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(pool)s，任何名册内居民都可以提出异议。")
@@ -63,25 +70,26 @@ def lot_wanted() -> ColumnElement[bool]:
     return exists().where(Objection.panel_lot_id == Lot.id, Objection.state.in_(("received", "acknowledged")))
 
 
-ANSWERS: dict[tuple[str, str], object] = {
-    ("lot_wanted", "panel"): lot_wanted,
-    ("objection_upheld", "cycle"): objection_upheld,
-    ("sentence_entered", "project"): sentence_entered,
-    ("sentence_withheld", "project"): sentence_withheld,
-    ("desk", "notices"): desk.items,
-    ("preview_page", "disclosure"): previewing.page,
-}
-LISTENS = (
-    ("cycle_opened", "cycle", post_pack),
-    ("cycle_opened", "cycle", standing.cycle_opened),
-    ("cycle_postponed", "cycle", standing.cycle_postponed),
-    ("cycle_ended", "cycle", standing.cycle_ended),
-    ("cycle_unfinished", "cycle", log_queries.unfinished),
-    ("cycle_waits", "cycle", log_queries.cycle_waits),
-    ("calendar_made", "place", standing.calendar_made),
-    ("roll_drawn_up", "place", standing.roll_drawn_up),
-    ("role_given", "person", standing.role_given),
-    ("role_ended", "person", standing.role_ended),
-    ("password_reset", "person", standing.password_reset),
-    ("lot_drawn", "panel", objection_handling.seat_panel),
+BINDINGS = (
+    # Bound here because the notifications package is lower and cannot import these events.
+    disclosure_hooks.entry_disclosed.bind("project", followers.disclosed),
+    disclosure_hooks.notice_posted.bind(followers.on_notice),
+    disclosure_hooks.select_lot_needed.bind("panel", lot_wanted),
+    disclosure_hooks.apply_upheld_objection.bind("cycle", objection_upheld),
+    letter_hooks.select_logged_message.bind(sentence_entered),
+    letter_hooks.select_message_withheld.bind(sentence_withheld),
+    web_hooks.list_desk_items.bind("notices", desk.items),
+    web_hooks.render_disclosure_preview.bind(previewing.page),
+    cycle_hooks.cycle_opened.bind(post_pack),
+    cycle_hooks.cycle_opened.bind(standing.cycle_opened),
+    cycle_hooks.cycle_postponed.bind(standing.cycle_postponed),
+    cycle_hooks.cycle_ended.bind(standing.cycle_ended),
+    cycle_hooks.check_cycle_unfinished.bind(log_queries.unfinished),
+    cycle_hooks.select_cycle_unfinished.bind(log_queries.cycle_waits),
+    place_hooks.calendar_created.bind(standing.calendar_made),
+    people_hooks.roll_created.bind(standing.roll_drawn_up),
+    people_hooks.role_granted.bind(standing.role_given),
+    people_hooks.role_ended.bind(standing.role_ended),
+    people_hooks.password_reset.bind(standing.password_reset),
+    disclosure_hooks.lot_drawn.bind("panel", objection_handling.seat_panel),
 )

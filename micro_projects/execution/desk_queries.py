@@ -28,6 +28,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.db.expressions import in_or_below, starts_with
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.acceptance.models import Acceptance, Impression
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.firms.models import Contractor, SpeakerChange
@@ -48,7 +49,6 @@ from micro_projects.execution.settlement.queries import HAD_A_HAND
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.web import context
 
@@ -70,10 +70,10 @@ class Row(NamedTuple):
 
 def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) -> Sequence[Row]:
     """What waits for a person: for their office in its places, for their firm, for them as drawn supervisor."""
-    supervises = "supervisor" in actor.roles and calls.knows("supervised_by", "project")
+    supervises = "supervisor" in actor.roles and project_hooks.find_supervised_projects.is_implemented()
     if not (supervises or actor.roles & {*OFFICES, "contractor"}):
         return []
-    supervised = list(calls("supervised_by", "project", actor.id)) if supervises else []
+    supervised = list(project_hooks.find_supervised_projects(actor.id)) if supervises else []
     rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
     # no table says who is tied to a firm that mends or is to owe again: it is compared whenever that waits
     at = now or context.now()

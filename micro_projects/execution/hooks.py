@@ -10,8 +10,16 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import Select, select
 
+from micro_projects.community.files import hookspecs as file_hooks
+from micro_projects.community.journal import hookspecs as journal_hooks
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
+from micro_projects.deliberation.council import hookspecs as council_hooks
 from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.execution import clock_queries
 from micro_projects.execution.acceptance import actions as acceptance_actions
@@ -41,13 +49,14 @@ from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal.life import ANSWERS_NOW
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web import context
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 
@@ -74,7 +83,9 @@ def firms(subject_id: int) -> set[str]:
 
 def site(subject_id: int) -> tuple[int, int] | None:
     """Where it lies: where its proposal does."""
-    there: tuple[int, int] | None = calls("site", "proposal", queries.by_id(subject_id).proposal_id)
+    there: tuple[int, int] | None = proposal_hooks.get_location(
+        "proposal", queries.by_id(subject_id).proposal_id
+    )
     return there
 
 
@@ -258,34 +269,32 @@ ENDED = {
 """What became of a proposal whose project is over."""
 
 
-ANSWERS = {
-    ("describe", "project"): describe,
-    ("interested", "project"): interested,
-    ("has_interest", "project"): asked_queries.has_interest_in,
-    ("firms", "project"): firms,
-    ("owns_file", "project"): asked_queries.owns_file,
-    ("site", "project"): site,
-    ("waits_for", "project"): waits_for,
-    ("motion_amounts", "project.vary"): vary_amounts,
-    ("objection_upheld", "project"): objection_upheld,
-    ("agenda_due", "project.vary"): vary_due,
-    ("motion_decided", "project.vary"): vary_decided,
-    ("agenda_due", "project.terminate"): terminate_due,
-    ("motion_decided", "project.terminate"): terminate_decided,
-    ("said", "impression"): acceptance_queries.said,
-    ("file_only_for", "impression"): acceptance_queries.photo_only_for,
-    ("photo_of", "impression"): acceptance_queries.photo_of,
-    ("desk", "projects"): desk,
-}
-LISTENS = (
-    ("proposal_approved", "proposal", proposal_approved),
-    ("gate_opened", "project", gate_opened),
-    ("disclosed", "project", disclosed),
-    ("disclosed", "cycle", disclosed_of_cycle),
-    ("cycle_unfinished", "cycle", cycle_unfinished),
-    ("cycle_waits", "cycle", asked_queries.cycle_waits),
-    ("proposal_life", "proposal", proposal_life),
-    ("restored", "place", procurement_actions.restored),
-    ("role_given", "person", newcomer_actions.compare),
-    ("role_ended", "person", newcomer_actions.after_leaving),
+BINDINGS = (
+    letter_hooks.describe_subjects.bind("project", describe),
+    journal_hooks.find_interested_people.bind("project", interested),
+    disclosure_hooks.select_has_interest.bind("project", asked_queries.has_interest_in),
+    council_hooks.list_involved_firms.bind("project", firms),
+    file_hooks.check_file_owner.bind("project", asked_queries.owns_file),
+    proposal_hooks.get_location.bind("project", site),
+    disclosure_hooks.check_waits_for_notice.bind("project", waits_for),
+    council_hooks.get_motion_amounts.bind("project.vary", vary_amounts),
+    disclosure_hooks.apply_upheld_objection.bind("project", objection_upheld),
+    cycle_hooks.list_due_motions.bind("project.vary", vary_due),
+    cycle_hooks.apply_motion_decision.bind("project.vary", vary_decided),
+    cycle_hooks.list_due_motions.bind("project.terminate", terminate_due),
+    cycle_hooks.apply_motion_decision.bind("project.terminate", terminate_decided),
+    conduct_hooks.get_contributions.bind("impression", acceptance_queries.said),
+    file_hooks.select_sole_file_reader.bind("impression", acceptance_queries.photo_only_for),
+    conduct_hooks.get_contribution_photo.bind("impression", acceptance_queries.photo_of),
+    web_hooks.list_desk_items.bind("projects", desk),
+    proposal_hooks.proposal_approved.bind(proposal_approved),
+    disclosure_hooks.notice_released.bind("project", gate_opened),
+    disclosure_hooks.entry_disclosed.bind("project", disclosed),
+    disclosure_hooks.entry_disclosed.bind("cycle", disclosed_of_cycle),
+    cycle_hooks.check_cycle_unfinished.bind(cycle_unfinished),
+    cycle_hooks.select_cycle_unfinished.bind(asked_queries.cycle_waits),
+    proposal_hooks.collect_proposal_history.bind(proposal_life),
+    web_hooks.backup_restored.bind(procurement_actions.restored),
+    people_hooks.role_granted.bind(newcomer_actions.compare),
+    people_hooks.role_ended.bind(newcomer_actions.after_leaving),
 )

@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.objections import holds as objection_holds
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.milestones import plan as milestone_plan
 from micro_projects.execution.offers import Seen, offers
 from micro_projects.execution.payments import queries as payment_queries
@@ -26,7 +27,6 @@ from micro_projects.execution.project.models import Wait
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.formatting import ZONE, day, moment
@@ -82,10 +82,10 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "late": [w for w in waits if w["late"]],
         "waits": [w for w in waits if not w["late"]],
         "notices": [(n, _(KINDS[n.kind].name)) for n in reversed(seen.notices)],
-        "findings": [f for told in calls.emit("project_findings", "project", project.id) for f in told],
+        "findings": [f for told in project_hooks.collect_project_findings.emit(project.id) for f in told],
         "offers": offers(seen, actor, now),
         "pages_about": [
-            one for told in calls.emit("project_links", "project", project, actor) for one in told
+            one for told in project_hooks.collect_project_links.emit(project, actor) for one in told
         ],
         "milestone_states": MILESTONE_STATES,
         "faults": settlement_rules.FAULTS,

@@ -3,5 +3,6 @@
 from __future__ import annotations
 
 from micro_projects.founding import desk
+from micro_projects.web import hookspecs as web_hooks
 
-ANSWERS = {("desk", "founding"): desk.items}
+BINDINGS = (web_hooks.list_desk_items.bind("founding", desk.items),)

@@ -16,9 +16,9 @@ from micro_projects.front.place_names import called
 from micro_projects.front.progress import progress
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST, DeskItem
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.life import OF_ANY_CYCLE, STEPS, TONES
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import Sentence, format_message
@@ -32,8 +32,8 @@ _STOPPED = STEPS["proposal.stop"]
 def desk(who: Actor, now: datetime) -> dict[str, Any]:
     """Everything that waits for somebody, overdue first."""
     items: list[DeskItem] = []
-    for package in calls.kinds("desk"):
-        items += calls("desk", package, who, now)
+    for package in web_hooks.list_desk_items.kinds():
+        items += web_hooks.list_desk_items(package, who, now)
     items.sort(key=lambda item: item.deadline or _NEVER)
     known = [item for item in items if item.endpoint in current_app.view_functions]
     lines = [_line(item, now) for item in known if not item.waits]

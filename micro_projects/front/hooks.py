@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.front import indexing
+from micro_projects.neighbourhood import hookspecs as neighbourhood_hooks
+from micro_projects.proposals import hookspecs as proposal_hooks
 
-ANSWERS: dict[tuple[str, str], object] = {}
-LISTENS = (
-    ("notice_posted", "notice", indexing.notice_posted),
-    ("withheld", "disclosure", indexing.withheld),
-    ("list_published", "place", indexing.list_published),
-    ("proposal_written", "proposal", indexing.proposal_written),
-    ("project_funded", "project", indexing.project_funded),
+BINDINGS = (
+    disclosure_hooks.notice_posted.bind(indexing.notice_posted),
+    disclosure_hooks.redaction_changed.bind(indexing.withheld),
+    neighbourhood_hooks.list_published.bind(indexing.list_published),
+    proposal_hooks.proposal_text_changed.bind(indexing.proposal_written),
+    project_hooks.project_funded.bind(indexing.project_funded),
 )

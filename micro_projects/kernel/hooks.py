@@ -1,55 +1,122 @@
-"""How a lower package reaches a higher one without importing it: by names the higher package registered (registry.py).
+"""Typed hooks, through which a lower package calls a higher one without importing it (docs/development/hooks.md).
 
-A *call* has one answer per kind of subject. An *event* has any number of listeners, lowest package first.
+Each class decorates a function that has only a signature and a docstring. A hook has one implementation and an
+event any number of listeners; `KindHook` and `KindEvent` keep these separately for each kind of subject.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+NO_KIND = ""
+"""The key under which `Hook` and `Event` keep their functions."""
 
 
-class Calls:
-    """Named questions and consequences, per kind of subject."""
+class Binding(NamedTuple):
+    """A function paired with the hook or event it implements. Made by `bind`, which checks its signature."""
 
-    def __init__(self) -> None:
-        self._answers: dict[tuple[str, str], Callable[..., Any]] = {}
-        self._listeners: dict[tuple[str, str], list[Callable[..., Any]]] = {}
+    hook: Declaration[..., Any]
+    kind: str
+    function: Callable[..., object]
 
-    def answer(self, name: str, kind: str, function: Callable[..., Any]) -> None:
-        """Let `function` answer `name` for subjects of `kind`; a second answer is a mistake."""
-        if self._answers.setdefault((name, kind), function) is not function:
-            raise ValueError(f"{name} for {kind} is answered twice")
-
-    def listen(self, name: str, kind: str, function: Callable[..., Any]) -> None:
-        """Let `function` hear `name` for subjects of `kind`, after those that listen already."""
-        heard = self._listeners.setdefault((name, kind), [])
-        if function not in heard:
-            heard.append(function)
-
-    def knows(self, name: str, kind: str) -> bool:
-        """Whether somebody answers `name` for `kind`."""
-        return (name, kind) in self._answers
-
-    def kinds(self, name: str) -> list[str]:
-        """The kinds that `name` is answered for, in the order the packages registered."""
-        return [kind for answered, kind in self._answers if answered == name]
-
-    def __call__(self, name: str, kind: str, *args: Any, **kwargs: Any) -> Any:
-        """Ask; LookupError when nobody answers: a package forgot to register."""
-        try:
-            function = self._answers[name, kind]
-        except KeyError:
-            raise LookupError(f"nobody answers {name} for {kind}") from None
-        return function(*args, **kwargs)
-
-    def emit(self, name: str, kind: str, *args: Any, **kwargs: Any) -> list[Any]:
-        """An event happened: every listener hears it, lowest package first; their answers in that order."""
-        return [function(*args, **kwargs) for function in self._listeners.get((name, kind), ())]
-
-    tell = emit
-    """Its name in the first release."""
+    def register(self) -> None:
+        """Put the binding into effect."""
+        self.hook.register(self.kind, self.function)
 
 
-calls = Calls()
-"""The one register. Packages answer in registry.py only, when the application is put together."""
+class Declaration(Generic[P, R]):
+    """What hooks and events share: a name and the registered functions."""
+
+    def __init__(self, signature: Callable[P, R]) -> None:
+        self.name = signature.__name__
+        self.__doc__ = signature.__doc__
+        self.functions: dict[str, tuple[Callable[P, R], ...]] = {}
+
+    def register(self, kind: str, function: Callable[P, R]) -> None:
+        """Add a function. Repeating this changes nothing, since a process may create several applications."""
+        registered = self.functions.get(kind, ())
+        if function not in registered:
+            self.functions[kind] = (*registered, function)
+
+
+class BaseHook(Declaration[P, R]):
+    """A declaration that allows only one function for each kind."""
+
+    def register(self, kind: str, function: Callable[P, R]) -> None:
+        """Add the implementation; raise ValueError if there is a different one already."""
+        if self.functions.get(kind, (function,)) != (function,):
+            raise ValueError(f"{self._label(kind)} is implemented twice")
+        super().register(kind, function)
+
+    def get_implementation(self, kind: str) -> Callable[P, R]:
+        """Raise LookupError if no package has registered one."""
+        if kind not in self.functions:
+            raise LookupError(f"nothing implements {self._label(kind)}")
+        return self.functions[kind][0]
+
+    def _label(self, kind: str) -> str:
+        return f"{self.name} for {kind}" if kind else self.name
+
+
+class Hook(BaseHook[P, R]):
+    """A function that one other package implements."""
+
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
+        """Call the implementation."""
+        return self.get_implementation(NO_KIND)(*args, **kwargs)
+
+    def bind(self, function: Callable[P, R]) -> Binding:
+        """Name the implementation, for a package's ``BINDINGS``."""
+        return Binding(self, NO_KIND, function)
+
+    def is_implemented(self) -> bool:
+        """Whether the hook can be called."""
+        return NO_KIND in self.functions
+
+
+class KindHook(BaseHook[P, R]):
+    """A function with one implementation for each kind. Callers pass the kind before the declared arguments."""
+
+    def __call__(self, kind: str, /, *args: P.args, **kwargs: P.kwargs) -> R:
+        """Call the implementation for `kind`."""
+        return self.get_implementation(kind)(*args, **kwargs)
+
+    def bind(self, kind: str, function: Callable[P, R]) -> Binding:
+        """Name the implementation for `kind`, for a package's ``BINDINGS``."""
+        return Binding(self, kind, function)
+
+    def is_implemented(self, kind: str) -> bool:
+        """Whether the hook can be called for `kind`."""
+        return kind in self.functions
+
+    def kinds(self) -> list[str]:
+        """The kinds that have an implementation, in order of registration."""
+        return list(self.functions)
+
+
+class Event(Declaration[P, R]):
+    """Something that any number of packages listen to."""
+
+    def emit(self, *args: P.args, **kwargs: P.kwargs) -> list[R]:
+        """Call the listeners in order of registration and return their results."""
+        return [listener(*args, **kwargs) for listener in self.functions.get(NO_KIND, ())]
+
+    def bind(self, listener: Callable[P, R]) -> Binding:
+        """Name a listener, for a package's ``BINDINGS``."""
+        return Binding(self, NO_KIND, listener)
+
+
+class KindEvent(Declaration[P, R]):
+    """An event with separate listeners for each kind. Callers pass the kind before the declared arguments."""
+
+    def emit(self, kind: str, /, *args: P.args, **kwargs: P.kwargs) -> list[R]:
+        """Call the listeners for `kind` in order of registration and return their results."""
+        return [listener(*args, **kwargs) for listener in self.functions.get(kind, ())]
+
+    def bind(self, kind: str, listener: Callable[P, R]) -> Binding:
+        """Name a listener for `kind`, for a package's ``BINDINGS``."""
+        return Binding(self, kind, listener)

@@ -8,7 +8,13 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from micro_projects.execution.ending.retention_queries import Defect
+from micro_projects.community.files import hookspecs as file_hooks
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -22,6 +28,10 @@ from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles.phone import phone_tasks
 from micro_projects.neighbourhood.troubles.proposing_actions import proposal_moved
 from micro_projects.neighbourhood.troubles.urgent_actions import gate_opened
+from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
+from micro_projects.supervision.oversight import hookspecs as oversight_hooks
+from micro_projects.web import hookspecs as web_hooks
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
@@ -58,23 +68,22 @@ def turn_address(turn_id: int) -> str:
     return f"/matters/{queries.of_turn(turn_id).code}"
 
 
-ANSWERS = exchange.ANSWERS | {
-    ("turn_address", "matter"): turn_address,
-    ("describe", "matter"): describe,
-    ("said", "matter"): queries.said,
-    ("file_only_for", "matter"): queries.photo_only_for,
-    ("photo_of", "matter"): queries.photo_of,
-    ("confided_to", "matter"): page_queries.confided_to,
-    ("firm_defects", "contractor"): defect_queries.firm_defects,
-    ("desk", "neighbourhood"): desk,
-}
-LISTENS = (
-    ("open_findings", "project", defect_queries.open_defects),
-    ("project_defects", "project", project_defects),
-    ("project_links", "project", project_links),
-    ("project_unsolved", "project", open_unsolved),
-    ("gate_opened", "proposal", gate_opened),
-    ("acted_unnamed", "person", has_any),
-    ("phone_tasks", "person", phone_tasks),
-    ("proposal_moved", "proposal", proposal_moved),
+BINDINGS = (
+    *exchange.BINDINGS,
+    oversight_hooks.get_service_request_url.bind(turn_address),
+    letter_hooks.describe_subjects.bind("matter", describe),
+    conduct_hooks.get_contributions.bind("matter", queries.said),
+    file_hooks.select_sole_file_reader.bind("matter", queries.photo_only_for),
+    conduct_hooks.get_contribution_photo.bind("matter", queries.photo_of),
+    conduct_hooks.find_confidants.bind("matter", page_queries.confided_to),
+    project_hooks.count_contractor_defects.bind(defect_queries.firm_defects),
+    web_hooks.list_desk_items.bind("neighbourhood", desk),
+    project_hooks.collect_open_findings.bind(defect_queries.open_defects),
+    project_hooks.collect_project_defects.bind(project_defects),
+    project_hooks.collect_project_links.bind(project_links),
+    evaluation_hooks.project_judged_unsolved.bind(open_unsolved),
+    disclosure_hooks.notice_released.bind("proposal", gate_opened),
+    people_hooks.check_anonymous_activity.bind(has_any),
+    oversight_hooks.collect_phone_tasks.bind(phone_tasks),
+    proposal_hooks.proposal_transitioned.bind(proposal_moved),
 )

@@ -33,9 +33,9 @@ from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import succession as log_succession
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.ops import migrations, pg_dump, startup
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
 NOT_EMPTY = Refusal("not_empty", N_("目标数据库里已有数据，没有恢复。"), N_("请换一个空的数据库再恢复。"))
@@ -118,7 +118,7 @@ def restore(app: Flask, folder: Path) -> Log | None:
         startup.derive()
     if since is not None:
         with begin_write() as now:
-            calls.emit("restored", "place", since, now)
+            web_hooks.backup_restored.emit(since, now)
     return begun
 
 

@@ -11,8 +11,8 @@ from micro_projects.community.files.preparing import taken
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused, require, require_found
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
@@ -124,9 +124,11 @@ def _after(form: DraftForm, code: str) -> str:
 
 def _prices(form: DraftForm, path: str) -> Any:
     """What similar projects cost, without a script: the form comes back as it was typed."""
-    if not calls.knows("price_guidance", "proposal"):
+    if not proposal_hooks.render_price_guidance.is_implemented():
         return ""
-    return calls("price_guidance", "proposal", path, *(form[n].data or "" for n in ("title", "wish", "kind")))
+    return proposal_hooks.render_price_guidance(
+        path, *(form[n].data or "" for n in ("title", "wish", "kind"))
+    )
 
 
 def _draft_page(form: Any, place: str, year: int, extra: Any = (), told: Any = "") -> str:

@@ -26,7 +26,7 @@ from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
@@ -116,7 +116,7 @@ def appeals() -> list[Waiting]:
 
 def office_limit() -> ScalarSelect[datetime | None]:
     """By when the sub-district is to decide a `Proposal`'s appeal in the council's place; NULL unless it lies there."""
-    query: Select[datetime | None] = calls("with_office", "proposal", "proposal.readmit", Proposal.id)
+    query: Select[datetime | None] = proposal_hooks.select_office_deadline("proposal.readmit", Proposal.id)
     return query.scalar_subquery()
 
 
@@ -134,7 +134,9 @@ def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
 
 def asking_limit() -> ColumnElement[datetime | None]:
     """The same of a `Proposal`; NULL unless it lies there."""
-    limit: Select[datetime | None] = calls("with_office", "proposal", "proposal.ask_district", Proposal.id)
+    limit: Select[datetime | None] = proposal_hooks.select_office_deadline(
+        "proposal.ask_district", Proposal.id
+    )
     left = exists().where(
         JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
     )

@@ -5,14 +5,21 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from micro_projects.community.files import hookspecs as file_hooks
+from micro_projects.community.journal import hookspecs as journal_hooks
+from micro_projects.community.letters import hooks as followers
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.proposals import desk_queries, due_queries, postponing, told_queries
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.listing import queries as listed
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
@@ -28,6 +35,7 @@ from micro_projects.proposals.proposal import (
 )
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 READMIT_TITLE = N_("申诉：提案%(code)s《%(title)s》")
@@ -191,37 +199,40 @@ def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
         actions.lapse(by, proposal, now)
 
 
-ANSWERS = {
-    ("describe", "proposal"): describe,
-    ("titles", "proposal"): titles,
-    ("interested", "proposal"): interested,
-    ("interested_each", "proposal"): page_queries.authors_of,
-    ("has_interest", "proposal"): author_queries.has_written,
-    ("goes_on_in", "proposal"): goes_on_in,
-    ("waits_for", "proposal"): waits_for,
-    ("appealable", "notice"): due_queries.select_appealable,
-    ("may_appeal", "notice"): due_queries.may_appeal,
-    ("site", "proposal"): site,
-    ("owns_file", "proposal"): photo_queries.is_authors,
-    ("file_only_for", "proposal"): photo_queries.only_for,
-    ("agenda_due", "proposal.readmit"): readmissions,
-    ("motion_decided", "proposal.readmit"): readmission_decided,
-    ("agenda_due", "proposal.ask_district"): refusals,
-    ("motion_decided", "proposal.ask_district"): refusal_decided,
-    ("agenda_due", "proposal.ratify"): urgent_due,
-    ("motion_decided", "proposal.ratify"): urgent_decided,
-    ("objection_upheld", "proposal"): disclosure_actions.objection_upheld,
-    ("objection_upheld_each", "proposal"): disclosure_actions.objection_upheld_each,
-    ("pack_passed", "cycle"): postponing.pack_passed,
-    ("desk", "proposals"): desk_queries.desk,
-}
-LISTENS = (
-    ("notice_posted", "notice", disclosure_actions.note_texts),
-    ("gate_opened", "proposal", gate_opened),
-    ("gate_opened", "cycle", postponing.gate_opened),
-    ("proposing_told", "cycle", deferring.remind),
-    ("cycle_ending", "cycle", cycle_ending),
-    ("cycle_unfinished", "cycle", unfinished),
-    ("cycle_waits", "cycle", due_queries.cycle_waits),
-    ("cycle_ended", "cycle", cycle_ended),
+BINDINGS = (
+    # Bound here because the notifications package is lower and cannot import these events.
+    proposal_hooks.proposal_transitioned.bind(followers.moved),
+    proposal_hooks.render_proposal_sections.bind(followers.follow_part),
+    letter_hooks.describe_subjects.bind("proposal", describe),
+    disclosure_hooks.get_proposal_titles.bind(titles),
+    journal_hooks.find_interested_people.bind("proposal", interested),
+    journal_hooks.find_interested_people_in_bulk.bind("proposal", page_queries.authors_of),
+    disclosure_hooks.select_has_interest.bind("proposal", author_queries.has_written),
+    disclosure_hooks.find_merge_target.bind("proposal", goes_on_in),
+    disclosure_hooks.check_waits_for_notice.bind("proposal", waits_for),
+    disclosure_hooks.select_appealable_notices.bind(due_queries.select_appealable),
+    disclosure_hooks.find_possible_appellants.bind(due_queries.may_appeal),
+    proposal_hooks.get_location.bind("proposal", site),
+    file_hooks.check_file_owner.bind("proposal", photo_queries.is_authors),
+    file_hooks.select_sole_file_reader.bind("proposal", photo_queries.only_for),
+    cycle_hooks.list_due_motions.bind("proposal.readmit", readmissions),
+    cycle_hooks.apply_motion_decision.bind("proposal.readmit", readmission_decided),
+    cycle_hooks.list_due_motions.bind("proposal.ask_district", refusals),
+    cycle_hooks.apply_motion_decision.bind("proposal.ask_district", refusal_decided),
+    cycle_hooks.list_due_motions.bind("proposal.ratify", urgent_due),
+    cycle_hooks.apply_motion_decision.bind("proposal.ratify", urgent_decided),
+    disclosure_hooks.apply_upheld_objection.bind("proposal", disclosure_actions.objection_upheld),
+    disclosure_hooks.apply_upheld_objection_in_bulk.bind(
+        "proposal", disclosure_actions.objection_upheld_each
+    ),
+    cycle_hooks.select_rule_pack_released.bind(postponing.pack_passed),
+    web_hooks.list_desk_items.bind("proposals", desk_queries.desk),
+    disclosure_hooks.notice_posted.bind(disclosure_actions.note_texts),
+    disclosure_hooks.notice_released.bind("proposal", gate_opened),
+    disclosure_hooks.notice_released.bind("cycle", postponing.gate_opened),
+    cycle_hooks.proposing_announced.bind(deferring.remind),
+    cycle_hooks.wind_up_cycle.bind(cycle_ending),
+    cycle_hooks.check_cycle_unfinished.bind(unfinished),
+    cycle_hooks.select_cycle_unfinished.bind(due_queries.cycle_waits),
+    cycle_hooks.cycle_ended.bind(cycle_ended),
 )

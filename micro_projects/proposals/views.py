@@ -12,10 +12,10 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.objections import holds
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals import due_queries, late
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
@@ -163,7 +163,7 @@ def proposal(code: str) -> Any:
         appeal_until=queries.appeal_until(p) if sheet.appeal else None,
         office_until=due_queries.with_office([p.id]).get(p.id) if sheet.appeal else None,
         at=at,
-        parts=calls.emit("proposal_parts", "proposal", p, actor, at),
+        parts=proposal_hooks.render_proposal_sections.emit(p, actor, at),
         point=point,
         held=holds.shown(held.objections),
         deferred=showing.said(deferred) if deferred else "",

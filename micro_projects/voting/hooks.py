@@ -10,7 +10,13 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, Select, exists, select
 
+from micro_projects.community.delivery import hookspecs as delivery_hooks
+from micro_projects.community.journal import hookspecs as journal_hooks
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.disclosure.log.queries import newest_of_each
 from micro_projects.disclosure.notices.actions import shut_gates
@@ -20,8 +26,10 @@ from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described, Subject
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting import restoring, week
 from micro_projects.voting.entry import desk as paper_desk
 from micro_projects.voting.freezing.queries import is_not_repeated, never_rewritten, review_until, roll_until
@@ -39,6 +47,7 @@ from micro_projects.voting.rounds.models import Round, VoidRequest
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.voting.samples import rules as sample_rules
 from micro_projects.web import context
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
@@ -315,34 +324,32 @@ def lot_wanted() -> ColumnElement[bool]:
     return ~exists().where(Round.id == Lot.subject_id, Round.state == "void")
 
 
-ANSWERS = {
-    ("lot_wanted", "tie"): lot_wanted,
-    ("describe", "round"): describe,
-    ("interested", "round"): interested,
-    ("need_not_vote", "round"): queries.need_not_vote,
-    ("agenda_due", "result.adopt"): results_due,
-    ("motion_decided", "result.adopt"): result_decided,
-    ("agenda_due", "result.void"): voids_due,
-    ("motion_decided", "result.void"): void_decided,
-    ("agenda_due", "proposal.resolve"): proposals_due,
-    ("motion_decided", "proposal.resolve"): proposal_decided,
-    ("objection_upheld", "round"): objection_upheld,
-    ("resolved_hash", "proposal"): resolved_hash,
-    ("resolved_cost", "proposal"): resolved_cost,
-    ("desk", "voting"): desk,
-    ("desk", "voting.week"): week.desk,
-    ("desk", "voting.reconcile"): reconcile_pages.desk,
-    ("desk", "voting.keepers"): keeper_pages.desk,
-}
-LISTENS = (
-    ("round_frozen", "round", keeper_actions.frozen),
-    ("lot_drawn", "tie", lot_drawn),
-    ("lot_drawn", sample_rules.PURPOSE, sample_actions.drawn),
-    ("round_void", "proposal", round_void),
-    ("not_approvable", "proposal", result_actions.not_approvable),
-    ("proposal_life", "proposal", proposal_life),
-    ("frozen_on", "person", enrolment.frozen_on),
-    ("restored", "place", restoring.restored),
-    ("cycle_unfinished", "cycle", unfinished),
-    ("cycle_waits", "cycle", queries.cycle_waits),
+BINDINGS = (
+    disclosure_hooks.select_lot_needed.bind("tie", lot_wanted),
+    letter_hooks.describe_subjects.bind("round", describe),
+    journal_hooks.find_interested_people.bind("round", interested),
+    delivery_hooks.find_excluded_recipients.bind("round.need_not_vote", queries.need_not_vote),
+    cycle_hooks.list_due_motions.bind("result.adopt", results_due),
+    cycle_hooks.apply_motion_decision.bind("result.adopt", result_decided),
+    cycle_hooks.list_due_motions.bind("result.void", voids_due),
+    cycle_hooks.apply_motion_decision.bind("result.void", void_decided),
+    cycle_hooks.list_due_motions.bind("proposal.resolve", proposals_due),
+    cycle_hooks.apply_motion_decision.bind("proposal.resolve", proposal_decided),
+    disclosure_hooks.apply_upheld_objection.bind("round", objection_upheld),
+    proposal_hooks.get_voted_text_hash.bind(resolved_hash),
+    proposal_hooks.get_voted_cost.bind(resolved_cost),
+    web_hooks.list_desk_items.bind("voting", desk),
+    web_hooks.list_desk_items.bind("voting.week", week.desk),
+    web_hooks.list_desk_items.bind("voting.reconcile", reconcile_pages.desk),
+    web_hooks.list_desk_items.bind("voting.keepers", keeper_pages.desk),
+    voting_hooks.round_frozen.bind(keeper_actions.frozen),
+    disclosure_hooks.lot_drawn.bind("tie", lot_drawn),
+    disclosure_hooks.lot_drawn.bind(sample_rules.PURPOSE, sample_actions.drawn),
+    proposal_hooks.result_objection_upheld.bind(round_void),
+    proposal_hooks.proposals_disqualified.bind(result_actions.not_approvable),
+    proposal_hooks.collect_proposal_history.bind(proposal_life),
+    people_hooks.list_frozen_roll_entries.bind(enrolment.frozen_on),
+    web_hooks.backup_restored.bind(restoring.restored),
+    cycle_hooks.check_cycle_unfinished.bind(unfinished),
+    cycle_hooks.select_cycle_unfinished.bind(queries.cycle_waits),
 )

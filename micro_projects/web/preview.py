@@ -20,8 +20,8 @@ from flask import Flask, current_app, g, redirect, request
 from itsdangerous import BadSignature, URLSafeTimedSerializer
 
 from micro_projects.kernel import canonical, pii, text
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refusal, Refused
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.i18n.messages import Sentence
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE
@@ -202,7 +202,7 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(Unseen)
     def unseen(error: Unseen) -> Any:
-        page = calls("preview_page", "disclosure", error.would, error.changed, _fields(error))
+        page = web_hooks.render_disclosure_preview(error.would, error.changed, _fields(error))
         return page, 200
 
     @app.errorhandler(GoBack)

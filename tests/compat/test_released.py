@@ -10,7 +10,7 @@ import pytest
 from flask import Flask
 
 from micro_projects.cli.main import attach
-from micro_projects.kernel.hooks import calls
+from micro_projects.compat.legacy.calls import EVENTS, HOOKS, calls
 
 HERE = Path(__file__).parent / "release_0_1_0"
 
@@ -37,8 +37,10 @@ def test_every_refusal_has_its_code_and_status() -> None:
 
 
 def test_every_call_is_answered_and_every_event_heard(app: Flask) -> None:
-    there = {(f"call {name}", kind) for name, kind in calls._answers}
-    there |= {(f"event {name}", kind) for name, kind in calls._listeners}
+    there = {(f"call {name}", kind) for name in HOOKS for kind in calls.kinds(name)}
+    there |= {
+        (f"event {name}", only or key) for name, (event, only) in EVENTS.items() for key in event.functions
+    }
     assert {(name, kind) for name, kinds in released("calls").items() for kind in kinds} - there == set()
 
 

@@ -17,6 +17,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.rules import MACHINE as CYCLE
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
@@ -24,10 +25,10 @@ from micro_projects.deliberation.discussion.texts import actions as texts
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.deliberation.forums import draw_actions, part_actions
 from micro_projects.deliberation.forums import queries as forum_queries
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import lots
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.screening import actions as screening
@@ -105,7 +106,9 @@ def test_the_workers_hear_of_an_author_who_must_amend(story):
     story.pass_days(8)
     with begin_write() as now:
         notice = newest(proposal, "D1")
-        calls("objection_upheld", "proposal", proposal.id, notice, "substance", story.as_("officer2"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", proposal.id, notice, "substance", story.as_("officer2"), now
+        )
     assert ["修改文本" in one.msgid for one in asked()] == [True]
 
 
@@ -141,7 +144,9 @@ def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(s
     proposal = story.deliberating()
     never_signs_in(proposal)
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
         proposal_actions.lapse(CLOCK_ACTOR, proposal, now)
         journal.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
     opened(story.founded, story.now, year=2027)

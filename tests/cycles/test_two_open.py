@@ -14,13 +14,13 @@ from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import actions, queries
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.open_data import producing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.neighbourhood.troubles import proposing_actions, urgent_actions
 from micro_projects.proposals.proposal import actions as proposal_actions
@@ -49,7 +49,9 @@ def opened_early(story: Story, pack: Pack | None = None) -> None:
 def defer(story: Story, proposal: Proposal) -> None:
     """The council defers it."""
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
 
 
 def carry(story: Story, proposal: Proposal) -> None:

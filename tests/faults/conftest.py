@@ -15,7 +15,6 @@ from makers.projects import Works
 from micro_projects.community.journal import actions as journal
 from micro_projects.demo.founding import Founded
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.transactions import begin_write
 from support import pooler, postgres
@@ -57,7 +56,7 @@ def council(
     place = founded.place()
     with begin_write():
         subject = journal.new_subject("proposal", "X-1", place.id, place.path)
-    waiting = Waiting(Subject("proposal", subject.id)).answer(calls, "proposal.advance", monkeypatch)
+    waiting = Waiting(Subject("proposal", subject.id)).answer("proposal.advance", monkeypatch)
     return Council(inside, clock, founded), waiting
 
 

@@ -14,6 +14,7 @@ from micro_projects.community.places.actions import add_place
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.money import Money
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.register import beside
@@ -44,7 +45,7 @@ def some_items(app, clock, monkeypatch):
         ),
         DeskItem("没有页面的事", "nowhere.page", {}),
     ]
-    beside(monkeypatch, {("desk", "test"): lambda who, now: items})
+    beside(monkeypatch, web_hooks.list_desk_items.bind("test", lambda who, now: items))
     return items
 
 

@@ -6,7 +6,10 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.compat.legacy import deliberation
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.deliberation.council import hookspecs as council_hooks
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
@@ -18,7 +21,6 @@ from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import Calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
@@ -56,23 +58,23 @@ class Waiting:
         """Remember the choice."""
         self.decided.append(choice)
 
-    def answer(self, calls: Calls, purpose: str, monkeypatch: Any, *, alone: bool = True) -> Waiting:
+    def answer(self, purpose: str, monkeypatch: Any, *, alone: bool = True) -> Waiting:
         """Answer for a purpose; `alone`: and nothing else waits but what the council has of its own."""
-        kept = {
-            (name, kind): function
-            for (name, kind), function in calls._answers.items()
-            if not (
-                alone
-                and name.startswith(("agenda_due", "motion_decided"))
-                and not kind.startswith("committee.")
-            )
-        }
+        due, decided = cycle_hooks.list_due_motions, cycle_hooks.apply_motion_decision
+        for hook in (due, cycle_hooks.list_due_motions_for_subject, decided) if alone else ():
+            own = {kind: one for kind, one in hook.functions.items() if kind.startswith("committee.")}
+            monkeypatch.setattr(hook, "functions", own)
+        bindings = [
+            due.bind(purpose, self.agenda_due),
+            decided.bind(purpose, self.motion_decided),
+            journal_hooks.find_interested_people.bind(self.subject.kind, lambda _: self.interested),
+        ]
         if self.amount is not None:
-            kept["motion_amounts", purpose] = lambda ids: dict.fromkeys(ids, self.amount)
-        kept["agenda_due", purpose] = self.agenda_due
-        kept["motion_decided", purpose] = self.motion_decided
-        kept["interested", self.subject.kind] = lambda _: self.interested
-        monkeypatch.setattr(calls, "_answers", kept)
+            bindings.append(
+                council_hooks.get_motion_amounts.bind(purpose, lambda ids: dict.fromkeys(ids, self.amount))
+            )
+        for hook, kind, function in bindings:
+            monkeypatch.setattr(hook, "functions", hook.functions | {kind: (function,)})
         return self
 
 

@@ -8,11 +8,11 @@ from typing import Any
 
 from makers.projects import Works
 from makers.visits import Visits
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.demo.visitor import Page
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries
-from micro_projects.kernel.hooks import calls
 from micro_projects.web.transactions import begin_write
 
 
@@ -55,7 +55,9 @@ class ProjectPages:
         """The council agrees to the variation."""
         works = self.works
         with begin_write() as now:
-            calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
+            cycle_hooks.apply_motion_decision(
+                "project.vary", works.project.id, "carry", works.as_("moderator"), now
+            )
 
     def next_firm(self, login: str, yuan: int) -> None:
         """After a replacement: the rest as one milestone, without an advance, begun."""

@@ -15,6 +15,7 @@ from makers.proposals import TEXT, Story
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import prepare_photo
 from micro_projects.community.people import queries as residents
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.signing.signer import sign_due
@@ -38,8 +39,8 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.evaluations import answer_actions
 from micro_projects.supervision.evaluations import queries as evaluations
@@ -142,7 +143,7 @@ class Works(Story):
             # a project has its proposal's public code, which only a submitted one has
             proposal.subject.code = f"FT-LH-{now.year}-{900 + proposal.id % 100}"
             db.session.flush()
-            calls.emit("proposal_approved", "proposal", proposal, self.as_("officer"), now)
+            proposal_hooks.proposal_approved.emit(proposal, self.as_("officer"), now)
         self.code = proposal.code
         if self.overseen:
             self.seat(SUPERVISOR)
@@ -400,7 +401,9 @@ class Works(Story):
         """The same, carried by the council."""
         self.put_to_terminate(reason, fault)
         with begin_write() as now:
-            calls("motion_decided", "project.terminate", self.project.id, "carry", self.as_("moderator"), now)
+            cycle_hooks.apply_motion_decision(
+                "project.terminate", self.project.id, "carry", self.as_("moderator"), now
+            )
         return self
 
     @kept

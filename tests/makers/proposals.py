@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from makers import conditions
 from makers import cycles as cycle_makers
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycle_queries
 from micro_projects.deliberation.discussion import council_actions
 from micro_projects.demo.founding import Founded
@@ -17,7 +18,6 @@ from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -162,7 +162,7 @@ class Story:
         """The council's motion, and minutes that stand."""
         moderator = self.as_("moderator")
         with begin_write() as now:
-            calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now)
+            cycle_hooks.apply_motion_decision("proposal.advance", proposal.id, "carry", moderator, now)
         motion = SimpleNamespace(
             purpose="proposal.advance",
             subject_id=proposal.id,

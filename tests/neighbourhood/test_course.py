@@ -10,18 +10,19 @@ from makers.matters import Reported
 from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.ending import retention_actions
 from micro_projects.execution.firms.models import Suspension
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.checks import solved_by_reporter
 from micro_projects.neighbourhood.service_requests import handling_actions, queries, reply_actions
 from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE, Stranger
 from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.integration
@@ -66,7 +67,7 @@ def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Repo
     matter = in_use.solved(in_use.read(matter))
     assert (matter.state, matter.due_at) == ("closed", None)
     assert acts(matter) == ["report", "answer", "confirm", "ask_again", "confirm"]
-    assert calls("firm_defects", "contractor", matter.firm_id) == (1, 1, 0)
+    assert project_hooks.count_contractor_defects(matter.firm_id) == (1, 1, 0)
 
 
 @pytest.mark.fast
@@ -100,7 +101,7 @@ def test_what_is_late_goes_one_level_up_once_however_long_the_pause(in_use: Repo
     assert matter.due_at is not None
     assert matter.due_at > in_use.now
     assert acts(matter) == ["report", "overdue"]
-    assert calls("firm_defects", "contractor", matter.firm_id) == (1, 0, 1)
+    assert project_hooks.count_contractor_defects(matter.firm_id) == (1, 0, 1)
     assert db.session.scalars(db.select(Suspension.ground)).all() == ["defect"]  # on notice first
     for office in ("officer", "district", "district"):
         in_use.pass_days(40)
@@ -330,7 +331,7 @@ def test_another_community_s_worker_has_no_say(in_use: Reported) -> None:
 def test_a_project_judged_not_solved_opens_one_matter(in_use: Reported) -> None:
     for _again in range(2):
         with begin_write() as now:
-            calls.emit("project_unsolved", "project", in_use.project, CLOCK_ACTOR, now)
+            evaluation_hooks.project_judged_unsolved.emit(in_use.project, CLOCK_ACTOR, now)
     matters = db.session.scalars(db.select(Matter)).all()
     assert [(m.kind, m.office, m.reporter_id) for m in matters] == [
         ("unsolved", "worker", in_use.as_("resident01").id)

@@ -16,6 +16,7 @@ from micro_projects.community.journal import actions as journal_actions
 from micro_projects.community.journal import queries as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import actions as cycle_actions
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.log import queries as notices
@@ -23,7 +24,6 @@ from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import actions, page_queries, queries
@@ -285,17 +285,19 @@ def test_one_appeal_leads_back_by_a_supplement(story: Story) -> None:
         screening_actions.appeal(story.as_("resident01"), proposal, "请再议", now)
     refused("appeal_used", lambda now: screening_actions.appeal(story.as_("resident01"), proposal, "请", now))
     place = proposal.place_id
-    due = calls("agenda_due", "proposal.readmit", place, story.now)
+    due = cycle_hooks.list_due_motions("proposal.readmit", place, story.now)
     assert [one.subject for one in due] == [proposal.ref]
     story.pass_days(10)
-    assert any(calls.emit("cycle_unfinished", "cycle", story.cycle_id))
+    assert any(cycle_hooks.check_cycle_unfinished.emit(story.cycle_id))
     with begin_write() as now:
-        calls("motion_decided", "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now
+        )
     assert queries.by_id(proposal.id).state == "screened_in"
     newest = notices.newest(proposal.id, "D1")
     assert newest is not None
     assert newest[0].code == "FT-LH-2026-D1.2"
-    assert calls("agenda_due", "proposal.readmit", place, story.now) == []
+    assert cycle_hooks.list_due_motions("proposal.readmit", place, story.now) == []
     story.pass_until(proposal, "deliberating")
 
 
@@ -312,7 +314,7 @@ def test_an_appeal_has_an_end_and_so_has_the_cycle(story: Story) -> None:
     assert story.cycle.state == "open"  # the notice may still gain days
     story.clock.move_to(d1.gate_unconfirmed_at)
     story.pass_days(1)
-    assert not any(calls.emit("cycle_unfinished", "cycle", story.cycle_id)[:2])  # notices, proposals
+    assert not any(cycle_hooks.check_cycle_unfinished.emit(story.cycle_id)[:2])  # notices, proposals
     story.pass_days(1)
     assert story.cycle.state == "ended"
 
@@ -322,12 +324,14 @@ def test_an_appeal_that_is_lost(story: Story) -> None:
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "请再议", now)
     with begin_write() as now:
-        calls("motion_decided", "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now
+        )
     assert queries.by_id(proposal.id).state == "screened_out"
     refused(
         "wrong_state",
-        lambda now: calls(
-            "motion_decided", "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now
+        lambda now: cycle_hooks.apply_motion_decision(
+            "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now
         ),
     )
 
@@ -355,7 +359,9 @@ def test_steps_of_one_instant_are_told_as_they_were_taken(story: Story) -> None:
 def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
     cycle = _open_next(story)
     refused("not_author", lambda now: actions.carry(story.as_("resident02"), proposal, cycle, now))
     with begin_write() as now:
@@ -370,15 +376,15 @@ def test_what_was_carried_on_is_no_longer_before_the_old_council(story: Story) -
     proposal, chair = story.deliberating(), story.as_("moderator")
     with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", chair, now)
+        cycle_hooks.apply_motion_decision("proposal.advance", proposal.id, "defer", chair, now)
     cycle = _open_next(story)
     with begin_write() as now:
-        assert calls("agenda_due", "proposal.advance", proposal.place_id, now)
+        assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, now)
         actions.carry(story.as_("resident01"), proposal, cycle, now)
-        assert not calls("agenda_due", "proposal.advance", proposal.place_id, now)
+        assert not cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, now)
     refused(
         "already_carried",
-        lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", chair, now),
+        lambda now: cycle_hooks.apply_motion_decision("proposal.advance", proposal.id, "carry", chair, now),
     )
 
 

@@ -8,9 +8,9 @@ import pytest
 
 from makers.cycles import opened
 from makers.proposals import TEXT, Story
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.log.queries import entries_of
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
@@ -31,7 +31,7 @@ def appealed(story: Story) -> Proposal:
 def readmit(story: Story, late: Proposal) -> Proposal:
     """Until its supplement is over."""
     with begin_write() as now:
-        calls("motion_decided", "proposal.readmit", late.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision("proposal.readmit", late.id, "carry", story.as_("moderator"), now)
     story.pass_days(14)
     return queries.by_id(late.id)
 

@@ -9,14 +9,15 @@ import sqlalchemy as sa
 
 from makers.proposals import Story
 from makers.visits import Visits
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import notifications, queries
@@ -48,9 +49,9 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     moderator = story.as_("moderator")
     waiting = [i for i in desk_queries.desk(moderator, story.now) if i.what == desk_queries.HEAR]
     assert [i.deadline for i in waiting] == [until]
-    due = calls("agenda_due", "proposal.readmit", proposal.place_id, story.now)
+    due = cycle_hooks.list_due_motions("proposal.readmit", proposal.place_id, story.now)
     assert [one.subject for one in due] == [proposal.ref]
-    assert calls("interested", "proposal", proposal.id) == {
+    assert journal_hooks.find_interested_people("proposal", proposal.id) == {
         proposal.author_id
     }  # told when the session is called
     assert "等待居民议事会决定，期限" in client.get(f"/proposals/{proposal.code}").text
@@ -68,7 +69,9 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     # late is not lost: the council decides it all the same, and the cycle waits for it
     assert queries.appeal_open(story.cycle_id)
     with begin_write() as now:
-        calls("motion_decided", "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.readmit", proposal.id, "carry", story.as_("moderator"), now
+        )
     assert queries.by_id(proposal.id).state == "screened_in"
     assert queries.appeal_until(proposal) is None
 
@@ -78,7 +81,9 @@ def test_a_decided_appeal_has_no_clock(story: Story) -> None:
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
     with begin_write() as now:
-        calls("motion_decided", "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now
+        )
     story.pass_days(40)
     assert overdue() == []
     assert desk_queries.desk(story.as_("moderator"), story.now) == []

@@ -17,9 +17,9 @@ from makers.visits import Visits
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import actions as proposal_actions
@@ -182,7 +182,9 @@ def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
 ) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
     address = f"/proposals/{proposal.code}"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     assert f"{address}/carry" not in client.get(address).text
@@ -194,7 +196,9 @@ def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
 def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
         entry = queries.entry_of(proposal.author_id, proposal.place_id)
         remove_from_roll(story.as_("worker1"), places.place("FT-LH"), entry, "迁出", now)
     opened(story.founded, story.now, year=2027)

@@ -23,9 +23,9 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions import actions as condition_actions
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
@@ -216,7 +216,7 @@ def test_the_database_keeps_what_was_written(story: Story) -> None:
 
 def test_the_desk_and_d2_say_what_is_lacking(story: Story) -> None:
     proposal = story.advanced()
-    facts = calls("disclosed_facts", "proposal", [proposal.id])[proposal.id]
+    facts = proposal_hooks.get_deliberation_facts([proposal.id])[proposal.id]
     assert [line["condition_state"] for line in facts["conditions"]] == ["missing"] * 4
     assert [one["kind"] for one in facts["opinions"]] == ["feasibility", "price"]
     by = condition_queries.freeze_by(story.cycle)

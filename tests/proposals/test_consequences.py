@@ -18,8 +18,10 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as places
 from micro_projects.compat.legacy import deliberation, proposals
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion import desk_queries as discussion_desk
 from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices.actions import post_notice
@@ -28,7 +30,6 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.desk import DeskItem
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
@@ -64,7 +65,9 @@ def newest(proposal: Proposal, kind: str) -> Notice:
 def upheld(story: Story, proposal: Proposal, kind: str, outcome: str) -> None:
     with begin_write() as now:
         by = story.as_("officer2")
-        calls("objection_upheld", "proposal", proposal.id, newest(proposal, kind), outcome, by, now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", proposal.id, newest(proposal, kind), outcome, by, now
+        )
 
 
 def codes(kind: str) -> list[str | None]:
@@ -124,13 +127,17 @@ def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
     moderator = story.as_("moderator")
     refused(
         "rerun_pending",
-        lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now),
+        lambda now: cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", moderator, now
+        ),
     )
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, BETTER, now)
     refused(
         "no_opinion",
-        lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now),
+        lambda now: cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", moderator, now
+        ),
     )
     with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(9_000), now)
@@ -252,14 +259,16 @@ def test_the_district_is_asked_once(story: Story) -> None:
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     assert proposal.state == "refused"
-    due = calls("agenda_due", "proposal.ask_district", proposal.place_id, story.now)
+    due = cycle_hooks.list_due_motions("proposal.ask_district", proposal.place_id, story.now)
     assert [one.subject for one in due] == [proposal.ref]
     refused(
         "wrong_state",
         lambda now: decision_actions.decide_finally(story.as_("district"), proposal, YES, now),
     )
     with begin_write() as now:
-        calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now
+        )
     assert proposal.state == "reconsidering"
     assert told(notifications.DISTRICT_ASKED) == [proposal.author_id]
     refused(
@@ -279,7 +288,9 @@ def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
-        calls("motion_decided", "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now
+        )
         decision_actions.decide_finally(story.as_("district"), proposal, YES, now)
     read = Visits(story.app, story.clock).sees("resident01", "/letters")
     assert ("已由区里审定立项" in read, "已由街道审定立项" in read) == (True, False)
@@ -300,7 +311,9 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     with begin_write() as now:
-        calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
+        )
     assert told(notifications.DISTRICT_NOT_ASKED) == [proposal.author_id]
     assert "议事会表决过，不提请区里复议" in story.app.test_client().get(f"/proposals/{proposal.code}").text
     story.pass_days(34)

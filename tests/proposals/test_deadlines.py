@@ -8,13 +8,13 @@ from sqlalchemy import select
 
 from makers.cycles import opened
 from micro_projects.community.letters.models import Letter
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import actions, notifications
 from micro_projects.proposals.screening import decision_actions
@@ -98,7 +98,9 @@ def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     with begin_write() as now:
-        calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
+        )
     assert desk_lines(story.as_("moderator"), story.now, "请通知开会") == []
 
 
@@ -132,7 +134,9 @@ def test_a_session_called_for_after_that_time_is_to_be_moved(story):
 def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, client, lapsed):
     proposal, author = story.deliberating(), story.as_("resident01")
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
         if lapsed:
             actions.lapse(CLOCK_ACTOR, proposal, now)
     assert told(notifications.LAPSED_DEFERRED) == [author.id] * lapsed
@@ -154,7 +158,9 @@ def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, c
 def test_reminded_twice_and_promised_nothing_once_that_time_is_over(story, client):
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
     until = cycles.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
     story.pass_days((until - story.now).days + 1)
     assert told(notifications.TO_CARRY) == [proposal.author_id] * 2

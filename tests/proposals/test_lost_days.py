@@ -11,9 +11,9 @@ from makers import outages
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
 from makers.visits import Visits
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
@@ -75,7 +75,7 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
     with pytest.raises(Refused, match="days_owed"), begin_write() as now:
         decision_actions.asked(proposal.id, True, story.as_("moderator"), now)
     assert state_after_tick(story, proposal) == "refused"
-    [due] = calls("agenda_due", "proposal.ask_district", story.founded.community, story.now)
+    [due] = cycle_hooks.list_due_motions("proposal.ask_district", story.founded.community, story.now)
     assert due.until == decision_actions.ask_until(proposal) > story.now
     assert last_minute(due.until) in sees(story, "", f"/proposals/{proposal.code}")
     for who in ("moderator", "resident01"):
@@ -83,7 +83,7 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
     if asks:
         with begin_write() as now:
             chair = story.as_("moderator")
-            calls("motion_decided", "proposal.ask_district", proposal.id, "carry", chair, now)
+            cycle_hooks.apply_motion_decision("proposal.ask_district", proposal.id, "carry", chair, now)
     story.clock.move_to(due.until)
     assert state_after_tick(story, proposal) == ("reconsidering" if asks else "refused_finally")
 
@@ -91,6 +91,8 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
 def test_a_council_that_voted_not_to_ask_has_lost_nothing(story: Story) -> None:
     proposal = refused(story)
     with begin_write() as now:
-        calls("motion_decided", "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
+        )
     outages.down(story.clock, decision_actions.ask_until(proposal) + HOUR)
     assert state_after_tick(story, proposal) == "refused_finally"

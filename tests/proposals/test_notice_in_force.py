@@ -11,6 +11,7 @@ import sqlalchemy as sa
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.db.triggers import TRIGGERS
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts.own_parts import whole_facts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
@@ -22,7 +23,6 @@ from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import queries as heads
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import checks, due_queries
 from micro_projects.proposals.proposal import actions, disclosure_actions, queries
@@ -202,7 +202,9 @@ def test_an_objection_to_the_round_holds_its_proposals_and_defers_its_winners(ye
 def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> None:
     notice, wins, loses = result(year)
     with begin_write() as now:
-        calls("objection_upheld", "round", year.round.id, notice, "substance", year.actor("officer"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "round", year.round.id, notice, "substance", year.actor("officer"), now
+        )
     assert [queries.by_code(code).state for code in (wins, loses)] == ["deferred", "not_funded"]
 
 

@@ -9,11 +9,11 @@ import pytest
 from makers import conditions, cycles
 from makers.proposals import TEXT, Story
 from micro_projects.community.journal import queries as journal
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
@@ -51,7 +51,9 @@ def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
 def test_a_worker_carries_for_the_author_and_the_two_lead_to_each_other(story: Story, as_) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
     cycles.opened(story.founded, story.now, year=2027)
     story.pass_days(14)
     old, author, worker = f"/proposals/{proposal.code}", as_("resident01"), as_("worker1")

@@ -13,6 +13,8 @@ from makers import conditions
 from makers.objecting import Objecting, newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.models import Letter
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.disclosure.objections import queries as objections
@@ -20,7 +22,6 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.open_data.tables import proposal_rows
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import due_queries, hooks
 from micro_projects.proposals.proposal import actions, queries
@@ -84,7 +85,9 @@ def test_a_fault_of_procedure_upheld_against_one_winner_is_told_to_the_vote(year
     round_id, winner = year.round.id, queries.by_code(year.codes[0])
     assert winner.state == "selected"
     with begin_write() as now:
-        calls("objection_upheld", "proposal", winner.id, notice, "procedure", year.actor("officer2"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", winner.id, notice, "procedure", year.actor("officer2"), now
+        )
     assert rounds.by_id(round_id).state == "void"
 
 
@@ -153,7 +156,7 @@ def test_a_round_that_is_void_ends_no_year_though_its_winners_were_deferred(year
         with begin_write() as now:
             conditions.opine(year.actor("officer"), proposal, proposal.estimate, now)
     year.pass_days(3)
-    due = calls("agenda_due", "proposal.advance", year.founded.community, year.clock.now())
+    due = cycle_hooks.list_due_motions("proposal.advance", year.founded.community, year.clock.now())
     assert (sorted(one.code for one in due), year.cycle.state) == (sorted(codes), "open")
 
 
@@ -204,7 +207,7 @@ def test_nor_does_a_fault_of_the_council_cost_it_its_seconds(year: Story) -> Non
     deferred = queries.by_code(deferred_and_voted_without(year)[1])
     with begin_write() as now:
         upheld = (newest(deferred, "D2"), "procedure", year.actor("officer"), now)
-        calls("objection_upheld", "proposal", deferred.id, *upheld)
+        disclosure_hooks.apply_upheld_objection("proposal", deferred.id, *upheld)
     assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, False)
 
 
@@ -300,9 +303,11 @@ def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
     notice, proposal = voted(year, 20), queries.by_code(faulty)
     void = year.round
     with begin_write() as now:
-        calls("objection_upheld", "proposal", proposal.id, d2, "substance", year.actor("district"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", proposal.id, d2, "substance", year.actor("district"), now
+        )
         upheld = (notice, "procedure", year.actor("district"), now)
-        calls("objection_upheld", "proposal", queries.by_code(other).id, *upheld)
+        disclosure_hooks.apply_upheld_objection("proposal", queries.by_code(other).id, *upheld)
     year.pass_days(1)
     assert (year.codes, proposal.state) == ([other], "not_funded")
     [said] = [one for one in entries_of(void.ref) if one.kind == "round.voided"]
@@ -326,7 +331,9 @@ def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: 
     if void:
         voids.void(year, "roll")
     with begin_write() as now:
-        calls("objection_upheld", "proposal", proposal.id, d2, "substance", year.actor("district"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", proposal.id, d2, "substance", year.actor("district"), now
+        )
     if not void:  # a ballot that is frozen stays as it is
         assert (proposal.state, stage(year, faulty)) == ("on_ballot", "on_ballot")
         return
@@ -364,7 +371,7 @@ def test_the_vote_that_was_promised_is_called_off_when_the_last_text_has_ended(y
     for code, last in zip(year.codes, (False, True), strict=True):
         with begin_write() as now:
             upheld = (d2, "substance", year.actor("district"), now)
-            calls("objection_upheld", "proposal", queries.by_code(code).id, *upheld)
+            disclosure_hooks.apply_upheld_objection("proposal", queries.by_code(code).id, *upheld)
         year.to(year.clock.now())
         assert [one.kind for one in entries_of(year.round.ref)].count("round.not_repeated") == last
         assert ("不再重新投票" in visits.sees("resident05", "/letters")) == last

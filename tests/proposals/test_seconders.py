@@ -10,7 +10,7 @@ from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
-from micro_projects.kernel.hooks import calls
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
 
@@ -42,7 +42,9 @@ def test_who_left_the_roll_and_came_back_does_not_second_again(story: Story) -> 
 def test_their_second_is_carried_into_the_next_cycle(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
     comes_back(story, "resident10")
     opened(story.founded, story.now, year=2027)
     story.pass_days(14)

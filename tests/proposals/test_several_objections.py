@@ -10,8 +10,9 @@ from makers import conditions
 from makers.council import Council
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -75,7 +76,10 @@ def assessed(story: Story, proposal: Proposal) -> Proposal:
 
 
 def before_council(story: Story) -> list[str]:
-    return [one.code for one in calls("agenda_due", "proposal.advance", story.founded.community, story.now)]
+    return [
+        one.code
+        for one in cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.now)
+    ]
 
 
 @pytest.mark.each_database
@@ -114,7 +118,9 @@ def test_a_letter_found_during_the_vote_puts_the_item_off(story: Story, visits: 
 def upheld(story: Story, proposal: Proposal, kind: str) -> None:
     with begin_write() as now:
         by = story.as_("officer2")
-        calls("objection_upheld", "proposal", proposal.id, newest(proposal, kind), "substance", by, now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", proposal.id, newest(proposal, kind), "substance", by, now
+        )
 
 
 def test_what_the_council_advanced_meanwhile_comes_back_to_be_amended(

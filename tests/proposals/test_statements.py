@@ -9,9 +9,9 @@ from proposals.test_consequences import NO
 
 from makers.objecting import Objecting, newest
 from makers.proposals import TEXT, Story
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals import desk_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -34,7 +34,9 @@ def read(story: Story, proposal: Proposal) -> tuple[str, int]:
 def test_the_page_of_one_that_the_council_deferred(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "defer", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
+        )
     page, asked = read(story, proposal)
     assert "居民议事会决定顺延" in page
     assert "还缺：" in page

@@ -10,12 +10,12 @@ from makers import conditions
 from makers.objecting import Objecting, newest
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.redactions import actions as redactions
 from micro_projects.extensions import db
 from micro_projects.front import indexing
-from micro_projects.kernel.hooks import calls
 from micro_projects.ops import startup
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
@@ -46,8 +46,7 @@ def test_a_supplement_leaves_it_withheld(story: Story) -> None:
     proposal = story.deliberating()
     withhold(story, proposal, TEXT.problem)
     with begin_write() as now:
-        calls(
-            "objection_upheld",
+        disclosure_hooks.apply_upheld_objection(
             "proposal",
             proposal.id,
             newest(proposal, "D1"),

@@ -9,13 +9,12 @@ from datetime import datetime
 from sqlalchemy import select
 
 from micro_projects.community.people.models import Person
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
 
 BOARD = "社区公告栏"
-HEARD = ("notice_posted", "notice")
 
 
 def hang(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
@@ -26,17 +25,21 @@ def hang(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
         db.session.flush()
 
 
+HANG = disclosure_hooks.notice_posted.bind(hang)
+
+
 @contextmanager
 def at_once() -> Iterator[None]:
     """While this lasts every sheet is hung."""
-    before = calls._listeners
-    calls._listeners = {**before, HEARD: [*before.get(HEARD, []), hang]}
+    before = HANG.hook.functions
+    HANG.hook.functions = dict(before)
+    HANG.register()
     try:
         yield
     finally:
-        calls._listeners = before
+        HANG.hook.functions = before
 
 
 def hung() -> bool:
     """Whether it does."""
-    return hang in calls._listeners.get(HEARD, [])
+    return hang in HANG.hook.functions.get(HANG.kind, ())

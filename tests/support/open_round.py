@@ -32,9 +32,8 @@ def _fill(folder: Path, made: str) -> None:
     from micro_projects.demo.founding import found
     from micro_projects.extensions import db
     from micro_projects.kernel.clock import ManualClock
-    from micro_projects.kernel.hooks import calls
     from micro_projects.web.transactions import begin_write
-    from support.boards import HEARD, hang
+    from support.boards import HANG
     from support.voting import Story
 
     home = _home(folder, made)
@@ -45,8 +44,7 @@ def _fill(folder: Path, made: str) -> None:
     }
     clock = ManualClock(START)
     app = create_app(from_environment(environment), clock)
-    if hang not in calls._listeners.get(HEARD, []):  # within a test they are hung already
-        calls._listeners[HEARD] = [*calls._listeners.get(HEARD, []), hang]
+    HANG.register()
     password = hash_password(PASSWORD)
     with app.app_context():
         with begin_write() as now:

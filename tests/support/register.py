@@ -1,25 +1,12 @@
-"""A test as one more package: it answers for kinds of its own and listens after the others; it silences nobody."""
+"""Lets a test implement hooks for kinds of its own and listen to events, without silencing any package."""
 
-from __future__ import annotations
+import pytest
 
-from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING, Any
-
-from micro_projects.kernel.hooks import calls
-
-if TYPE_CHECKING:
-    import pytest
-
-Named = Mapping[tuple[str, str], Callable[..., Any]]
+from micro_projects.kernel.hooks import Binding
 
 
-def beside(
-    monkeypatch: pytest.MonkeyPatch, answers: Named | None = None, listens: Named | None = None
-) -> None:
-    """Register these until the test is over; the register itself refuses what a package answers already."""
-    monkeypatch.setattr(calls, "_answers", dict(calls._answers))
-    monkeypatch.setattr(calls, "_listeners", {key: [*heard] for key, heard in calls._listeners.items()})
-    for (name, kind), function in (answers or {}).items():
-        calls.answer(name, kind, function)
-    for (name, kind), function in (listens or {}).items():
-        calls.listen(name, kind, function)
+def beside(monkeypatch: pytest.MonkeyPatch, *bindings: Binding) -> None:
+    """Register the bindings until the test is over. A hook that a package already implements refuses them."""
+    for binding in bindings:
+        monkeypatch.setattr(binding.hook, "functions", dict(binding.hook.functions))
+        binding.register()

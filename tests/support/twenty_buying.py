@@ -9,11 +9,11 @@ from makers.projects import credit
 from micro_projects.community.people.models import Account
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.web.formatting import ZONE
 from support.twenty import Cast, Life, Played, among
 
@@ -147,7 +147,7 @@ def draw_supervisors(stage: Stage, cast: Cast) -> None:
         for login in ("worker1", "affairs"):
             stage.by(login).submit(lot.path, "/number", number="407")
         with stage.app.app_context():
-            drawn = sorted(calls("supervisors", "project", projects.project(one.code).id))
+            drawn = sorted(project_hooks.find_project_supervisors(projects.project(one.code).id))
             one.supervisors = [db.session.get_one(Account, person).login for person in drawn]
 
 

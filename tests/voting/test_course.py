@@ -13,14 +13,15 @@ from sqlalchemy.orm import Session
 from makers import outages
 from makers.conditions import opine
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters.models import Letter
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -374,7 +375,7 @@ def test_an_objection_of_procedure_against_d3_voids_the_round(voting: Story) -> 
     by = voting.actor("officer")
     with begin_write() as now:
         for kind, id_ in (("round", voting.round.id), ("proposal", proposal.id)):  # each of its subjects
-            calls("objection_upheld", kind, id_, notice, "procedure", by, now)
+            disclosure_hooks.apply_upheld_objection(kind, id_, notice, "procedure", by, now)
     first = queries.round_or_404("FT-LH-2026-R1")
     assert first.state == "void"
     assert set(states().values()) == {"on_ballot"}
@@ -386,7 +387,7 @@ def test_a_wrong_fact_in_d3_is_corrected_in_a_supplement(voting: Story) -> None:
     voting.adopt()
     notice, by = queries.notice_of(voting.round.id), voting.actor("officer")
     with begin_write() as now:
-        calls("objection_upheld", "round", voting.round.id, notice, "fact", by, now)
+        disclosure_hooks.apply_upheld_objection("round", voting.round.id, notice, "fact", by, now)
     newest = queries.notice_of(voting.round.id)
     assert newest is not None
     assert newest.code == "FT-LH-2026-D3.2"
@@ -399,7 +400,7 @@ def test_losing_the_motion_to_adopt_changes_nothing(voting: Story) -> None:
         hooks.result_decided(voting.round.id, "lose", voting.actor("moderator"), now)
     assert voting.round.state == "counted"
     assert [d.code for d in hooks.results_due(voting.round.place_id, voting.clock.now())] == ["FT-LH-2026-R1"]
-    assert calls("interested", "round", voting.round.id) == set()
+    assert journal_hooks.find_interested_people("round", voting.round.id) == set()
 
 
 def test_down_for_forty_days(frozen: Story) -> None:

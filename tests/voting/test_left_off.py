@@ -12,14 +12,15 @@ from makers.cycles import opened
 from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.discussion.texts import actions as text_actions
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.boards import actions as board_actions
 from micro_projects.disclosure.boards import queries as board_queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of, parts
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
@@ -65,7 +66,7 @@ def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(st
     voids.void(story)
     story.pass_days(1)
     assert (story.round.number, story.codes, queries.waits_to_be_carried(late)) == (2, [first.code], True)
-    due = calls("agenda_due", "proposal.advance", story.founded.community, story.clock.now())
+    due = cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.clock.now())
     page = sees("resident02", f"/proposals/{late.code}")
     assert ([one.code for one in due], "下次会议再议" in page) == ([late.code], True)
     assert "重新表决也不等它" in page
@@ -78,7 +79,7 @@ def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Sto
     voids.void(story)
     with begin_write() as now:
         upheld = (newest(first, "D2"), "substance", story.actor("district"), now)
-        calls("objection_upheld", "proposal", first.id, *upheld)
+        disclosure_hooks.apply_upheld_objection("proposal", first.id, *upheld)
     story.disclose("D1", [story.propose("健身角", 10_000)])  # keeps the cycle open
     story.to(places.due_after(d2.posted_at, story.pack.freeze_days))
     assert (late.state, story.round.number) == ("deferred", 1)
@@ -142,7 +143,7 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
         story.to(d3.ends_at - timedelta(hours=1))
         outages.down(story.clock, d3.ends_at + timedelta(hours=1), served=False)
     with begin_write() as now:
-        calls.emit("proposing_told", "cycle", later, now + timedelta(days=30), now)
+        cycle_hooks.proposing_announced.emit(later, now + timedelta(days=30), now)
     if why == "down":
         outages.look(served=True)
     story.to(story.clock.now())
@@ -178,7 +179,9 @@ def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Sto
     story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
     with begin_write() as now:
         for notice, outcome in ((newest(late, "D1"), "fact"), (d2, "substance")):
-            calls("objection_upheld", "proposal", late.id, notice, outcome, story.actor("district"), now)
+            disclosure_hooks.apply_upheld_objection(
+                "proposal", late.id, notice, outcome, story.actor("district"), now
+            )
     page = sees("resident02", f"/notices/{newest(late, 'D1').code}")
     assert (late.state, "进入商议" in page, "已经顺延的仍然顺延" in page) == ("deferred", False, True)
     told = sees("resident01", "/letters")

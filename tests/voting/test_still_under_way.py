@@ -10,10 +10,11 @@ from makers import conditions
 from makers.objecting import newest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
@@ -45,7 +46,7 @@ def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS)
 def uphold(story: Story, proposal: Proposal) -> None:
     with begin_write() as now:
         upheld = (newest(proposal, "D2"), "substance", story.actor("district"), now)
-        calls("objection_upheld", "proposal", proposal.id, *upheld)
+        disclosure_hooks.apply_upheld_objection("proposal", proposal.id, *upheld)
 
 
 @pytest.mark.each_database
@@ -71,7 +72,7 @@ def test_what_is_deliberated_then_stays_before_the_council(story: Story) -> None
     voids.void(story)
     uphold(story, first)
     story.pass_days(1)
-    due = calls("agenda_due", "proposal.advance", story.founded.community, story.clock.now())
+    due = cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.clock.now())
     assert ([one.code for one in due], story.cycle.state) == ([late.code], "open")
 
 

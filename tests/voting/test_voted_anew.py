@@ -7,10 +7,10 @@ import pytest
 from makers import conditions
 from makers.objecting import Objecting, newest
 from makers.proposals import Story
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion.council_actions import post_d2
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.web.transactions import begin_write
@@ -39,7 +39,9 @@ def test_a_vote_taken_anew_waits_for_its_own_notice(inside, clock, founded, how)
         visits.days(10)
     with begin_write() as now:
         conditions.meet(story.as_("officer"), queries.by_id(proposal.id), now)
-        calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", story.as_("moderator"), now
+        )
     story.pass_days(1)
     assert queries.by_id(proposal.id).state == "advanced"
     with begin_write() as now:
@@ -64,7 +66,9 @@ def advanced_anew(story: Story, visits: Objecting, proposal) -> str:
     visits.decides(first, "procedure")
     with begin_write() as now:
         conditions.meet(story.as_("officer"), queries.by_id(proposal.id), now)
-        calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", story.as_("moderator"), now
+        )
     return second
 
 
@@ -84,7 +88,9 @@ def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(
     visits, proposal = Objecting(story), story.advanced(days=20)
     visits.decides(visits.takes_up(visits.letter(newest(proposal, "D2"), proposal.code)), "procedure")
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", story.as_("moderator"), now
+        )
         transition_proposal(queries.by_id(proposal.id), "defer", by=CLOCK_ACTOR, at=now)
     assert "商议公开还没有期满" in visits.sees("", f"/proposals/{proposal.code}")
 

@@ -24,13 +24,11 @@ STAY = {
     "support/quick.py": {"people._HASHER", "people._NOBODY"},
     # the next test's database
     "support/application.py": {"db.engines[None]"},
-    # these add to the register of calls, and take nothing from it
-    "support/register.py": {"calls._answers", "calls._listeners"},
-    "support/boards.py": {"calls._listeners"},
-    "support/open_round.py": {"calls._listeners[HEARD]"},
+    # this adds hook implementations and removes none
+    "support/register.py": {"binding.hook.functions"},
     # the council's rules of order are tried on a motion of any purpose, without the months that lead to one;
     # real motions: test_path.py, test_recusals.py and test_in_its_place.py of the council, and the journeys
-    "makers/council.py": {"calls._answers"},
+    "makers/council.py": {"hook.functions"},
 }
 
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from sqlalchemy import insert, update
 
+from micro_projects.community.delivery import hookspecs as delivery_hooks
 from micro_projects.community.delivery import queries, rules
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.journal import actions as journal
@@ -17,17 +18,16 @@ from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.queries import as_read, pages
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
-from micro_projects.community.people.activation.message_actions import Outgoing
 from micro_projects.community.people.activation.notifications import CODE, PHONE_CODE
 from micro_projects.community.people.activation.printing import ADDRESS
 from micro_projects.community.people.activation.queries import reached_by, without_password
 from micro_projects.community.people.activation.rules import ADDRESSES
+from micro_projects.community.people.hookspecs import Outgoing
 from micro_projects.community.people.queries import secrets, vault
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
@@ -114,9 +114,7 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
 def _left_out(announcement: Announcement, entries: Sequence[int]) -> Iterable[int]:
     if not announcement.but:
         return ()
-    kind, _, name = announcement.but.partition(".")
-    found: Iterable[int] = calls(name, kind, announcement.subject_id, entries)
-    return found
+    return delivery_hooks.find_excluded_recipients(announcement.but, announcement.subject_id, entries)
 
 
 def _by_message(

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, func, null, select
 from sqlalchemy.orm import load_only
 
+from micro_projects.community.files import hookspecs as file_hooks
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.people.models import RoleHolding
@@ -17,7 +18,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.formatting import ZONE
 
@@ -60,7 +60,10 @@ def _with_only_for(token: str) -> Executable:
 
 
 def _only_for() -> ColumnElement[int]:
-    return func.coalesce(*(calls("file_only_for", kind) for kind in calls.kinds("file_only_for")), null())
+    return func.coalesce(
+        *(file_hooks.select_sole_file_reader(kind) for kind in file_hooks.select_sole_file_reader.kinds()),
+        null(),
+    )
 
 
 def open_to_all(*which: ColumnElement[bool]) -> Sequence[File]:
@@ -73,8 +76,8 @@ def _may_open(by: Actor, row: File) -> bool:
     """What it belongs to says whose it is (call ``owns_file``), whoever put it there; else it is the uploader's."""
     if by.holds(rules.READERS, row.path):
         return True
-    for kind in calls.kinds("owns_file"):
-        if (owns := calls("owns_file", kind, by, row)) is not None:
+    for kind in file_hooks.check_file_owner.kinds():
+        if (owns := file_hooks.check_file_owner(kind, by, row)) is not None:
             return bool(owns)
     return row.by_id == by.person_id and not _of_former_office(by, row)
 

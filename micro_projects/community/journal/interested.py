@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from micro_projects.kernel.hooks import calls
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.kernel.subject import Subject
 
 
@@ -15,10 +15,10 @@ def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
         by_kind.setdefault(one.kind, []).append(one.id)
     found: dict[int, set[int]] = {}
     for kind, ids in by_kind.items():
-        if len(ids) > 1 and calls.knows("interested_each", kind):
-            found |= calls("interested_each", kind, ids)
-        elif calls.knows("interested", kind):
-            found |= {one: set(calls("interested", kind, one)) for one in ids}
+        if len(ids) > 1 and journal_hooks.find_interested_people_in_bulk.is_implemented(kind):
+            found |= journal_hooks.find_interested_people_in_bulk(kind, ids)
+        elif journal_hooks.find_interested_people.is_implemented(kind):
+            found |= {one: set(journal_hooks.find_interested_people(kind, one)) for one in ids}
     return found
 
 

@@ -13,6 +13,7 @@ from sqlalchemy import func, literal, select
 from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions, queries
 from micro_projects.community.letters.models import Letter
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.kernel.actor import UNREAD, Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
@@ -69,13 +70,8 @@ def waiting(person_id: Any) -> Any:
     return select(literal(UNREAD), waits.scalar_subquery(), literal(""), literal(0))
 
 
-ANSWERS: dict[tuple[str, str], object] = {}
-LISTENS = (
-    ("disclosed", "project", disclosed),
-    ("notice_posted", "notice", on_notice),
-    ("proposal_moved", "proposal", moved),
-    ("proposal_parts", "proposal", follow_part),
-    ("resident_mended", "person", mended),
-    ("letter", "person", actions.send_notification),
-    ("signed_in", "person", waiting),
+BINDINGS = (
+    people_hooks.resident_corrected.bind(mended),
+    people_hooks.notify_people.bind(actions.send_notification),
+    people_hooks.extend_sign_in_query.bind(waiting),
 )

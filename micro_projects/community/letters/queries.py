@@ -13,12 +13,12 @@ from typing import Any, NamedTuple
 from sqlalchemy import Label, Select, case, func, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.letters import rules
 from micro_projects.community.letters.models import Follow, Letter
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
 
@@ -46,8 +46,8 @@ def words() -> dict[str, Label[str]]:
 
     Letters of earlier releases have a copy of that sentence.
     """
-    entered = calls("sentence_entered", "project", Letter.subject_id, Letter.at, Letter.facts)
-    withheld = calls("sentence_withheld", "project", Letter.subject_id, Letter.at, Letter.msgid, Letter.facts)
+    entered = letter_hooks.select_logged_message(Letter.subject_id, Letter.at, Letter.facts)
+    withheld = letter_hooks.select_message_withheld(Letter.subject_id, Letter.at, Letter.msgid, Letter.facts)
     return {
         column.key: case(
             (Letter.msgid == rules.DISCLOSED, func.coalesce(there, instead)),
@@ -114,7 +114,7 @@ def titles(subjects: Iterable[Subject]) -> dict[int, str]:
     refs = list(subjects)
     named: dict[int, str] = {}
     for kind in {ref.kind for ref in refs} & {"proposal", "project"}:
-        known = calls("describe", kind, [ref.id for ref in refs if ref.kind == kind])
+        known = letter_hooks.describe_subjects(kind, [ref.id for ref in refs if ref.kind == kind])
         named |= {id_: one.title for id_, one in known.items()}
     if others := [ref.id for ref in refs if ref.id not in named]:
         rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(others)))
@@ -132,8 +132,10 @@ def pages(subject_ids: Collection[int]) -> dict[int, str]:
     return {
         id_: one.url
         for kind in sorted({row.kind for row in rows})
-        if calls.knows("describe", kind)
-        for id_, one in calls("describe", kind, [row.id for row in rows if row.kind == kind]).items()
+        if letter_hooks.describe_subjects.is_implemented(kind)
+        for id_, one in letter_hooks.describe_subjects(
+            kind, [row.id for row in rows if row.kind == kind]
+        ).items()
     }
 
 

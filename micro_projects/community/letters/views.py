@@ -9,8 +9,8 @@ from flask_babel import gettext as _
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import actions, queries
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.letters.blueprint import bp
-from micro_projects.kernel.hooks import calls
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -87,5 +87,9 @@ def _back(subject: SubjectRow) -> str:
 
 
 def _where(subject: SubjectRow) -> str:
-    known = calls("describe", subject.kind, [subject.id]) if calls.knows("describe", subject.kind) else {}
+    known = (
+        letter_hooks.describe_subjects(subject.kind, [subject.id])
+        if letter_hooks.describe_subjects.is_implemented(subject.kind)
+        else {}
+    )
     return str(known[subject.id].url) if subject.id in known else url_for("letters.inbox")

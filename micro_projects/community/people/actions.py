@@ -12,6 +12,7 @@ from argon2.exceptions import InvalidHashError, VerifyMismatchError
 from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people import office_queries, queries, rules, term_queries
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import helped_by
@@ -30,7 +31,6 @@ from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import is_masked, public_name
 from micro_projects.web.access import permit
@@ -215,7 +215,7 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
     journal.write_audit_entry(
         by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id
     )
-    calls.emit("password_reset", "person", account.person_id, place, now)
+    people_hooks.password_reset.emit(account.person_id, place, now)
 
 
 def require_own_hand(by: Actor, now: datetime) -> None:
@@ -249,7 +249,7 @@ def add_role_holding(
     db.session.add(holding)
     ending.after_new_role(person_id, now)
     journal.write_audit_entry(by, "people.give_role", None, now, person=person_id, role=role, place=place_id)
-    calls.emit("role_given", "person", holding, now)
+    people_hooks.role_granted.emit(holding, now)
     return holding
 
 
@@ -269,7 +269,7 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
     journal.write_audit_entry(
         by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id
     )
-    calls.emit("role_ended", "person", holding, now)
+    people_hooks.role_ended.emit(holding, now)
 
 
 def enrol(

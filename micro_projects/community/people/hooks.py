@@ -3,5 +3,6 @@
 from __future__ import annotations
 
 from micro_projects.community.people.desk import desk
+from micro_projects.web import hookspecs as web_hooks
 
-ANSWERS: dict[tuple[str, str], object] = {("desk", "people"): desk}
+BINDINGS = (web_hooks.list_desk_items.bind("people", desk),)

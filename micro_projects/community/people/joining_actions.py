@@ -12,6 +12,7 @@ from sqlalchemy import Select, delete, func, or_, select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
@@ -19,7 +20,6 @@ from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.community.people.roll import clues
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require, require_found
 
 MOVED = ("national_id", *CONTACTS)
@@ -92,7 +92,7 @@ def has_acted(person_id: int) -> bool:
         ~JournalEntry.act.startswith("letters."),
     )
     named = db.session.scalar(query.limit(1)) is not None
-    return named or any(calls.emit("acted_unnamed", "person", person_id))
+    return named or any(people_hooks.check_anonymous_activity.emit(person_id))
 
 
 def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
@@ -126,7 +126,7 @@ def _may_go(person_id: int, now: datetime) -> bool:
 
 
 def _frozen_on(person_id: int) -> dict[str, Frozen]:
-    told = calls.emit("frozen_on", "person", person_id)
+    told = people_hooks.list_frozen_roll_entries.emit(person_id)
     return {code: Frozen(*one) for some in told for code, one in some.items()}
 
 

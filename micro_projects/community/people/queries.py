@@ -22,6 +22,7 @@ from sqlalchemy import (
 )
 
 from micro_projects.community.journal.waiting import Day
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.models import (
     Account,
     Person,
@@ -48,7 +49,6 @@ from micro_projects.db.query_cache import as_text, built_once, get_alias
 from micro_projects.db.transactions import read_alone
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.formatting import ZONE
 
@@ -108,7 +108,7 @@ def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
     who = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
         Person.id == person_id
     )
-    return union_all(who, roles, listed, *calls.emit("signed_in", "person", person_id))
+    return union_all(who, roles, listed, *people_hooks.extend_sign_in_query.emit(person_id))
 
 
 def in_force(today: Day):  # type: ignore[no-untyped-def]

@@ -9,11 +9,11 @@ from typing import NamedTuple
 from sqlalchemy import extract, insert, literal, select
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.places import hookspecs as place_hooks
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.web.formatting import ZONE
 
 
@@ -89,7 +89,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
         select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
     ).first()
     if top is not None:
-        calls.emit("calendar_made", "place", top, now)
+        place_hooks.calendar_created.emit(top, now)
     return version
 
 

@@ -1,5 +1,6 @@
 """What conduct answers."""
 
 from micro_projects.deliberation.conduct.desk import desk
+from micro_projects.web import hookspecs as web_hooks
 
-ANSWERS = {("desk", "conduct"): desk}
+BINDINGS = (web_hooks.list_desk_items.bind("conduct", desk),)

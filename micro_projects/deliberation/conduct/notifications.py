@@ -8,9 +8,9 @@ from datetime import datetime
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters import passing_on
 from micro_projects.community.places import queries as places
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.conduct.review_queries import Deciders
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
 
@@ -45,8 +45,8 @@ def to_author(review: WordsReview, now: datetime) -> None:
     if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
         counter = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
         told = build_message(TELL_HIDDEN, until=review.due_at)
-        confided = calls.knows("confided_to", review.kind)
-        if confided and (alone := calls("confided_to", review.kind, review.said_id)):
+        confided = conduct_hooks.find_confidants.is_implemented(review.kind)
+        if confided and (alone := conduct_hooks.find_confidants(review.kind, review.said_id)):
             inbox.send_notification(alone, told, counter, now, at_once=True)
         else:
             passing_on.ask_workers(review.path, [(told, counter)], now)

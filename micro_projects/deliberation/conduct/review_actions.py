@@ -13,6 +13,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct import disclosing, notifications, rules
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct import review_queries as queries
 from micro_projects.deliberation.conduct.models import (
     Contribution,
@@ -26,7 +27,6 @@ from micro_projects.deliberation.conduct.rules import MACHINE
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
@@ -232,7 +232,7 @@ def _deciders(review: WordsReview, said: rules.ContributionText, now: datetime) 
 def may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
     """Whether hidden words are somebody's to look at: who decided or decides on them, an auditor during an audit."""
     if by.holds(frozenset({"auditor"}), review.path):
-        return bool(calls("audit_covers", "place", by, review.path, now))
+        return bool(conduct_hooks.check_audit_covers_place(by, review.path, now))
     decided = {row.by_id for row in queries.decisions(review.id).values()}
     return by.id in decided or (review.state == "appealed" and may_decide(by, review, now))
 

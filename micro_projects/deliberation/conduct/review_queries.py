@@ -10,6 +10,7 @@ from sqlalchemy import exists, or_, select
 
 from micro_projects.community.files.models import File
 from micro_projects.community.people import queries as people
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct import rules
 from micro_projects.deliberation.conduct.models import (
     Contribution,
@@ -23,7 +24,6 @@ from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.text import clean_line
 
@@ -36,26 +36,33 @@ def words(token: str) -> tuple[Contribution, ContributionText]:
 
 def said(kind: str, said_id: int) -> ContributionText:
     """What a contribution says, from the package in which it was said."""
-    told: dict[int, ContributionText] = calls("said", kind, [said_id])
+    told: dict[int, ContributionText] = conduct_hooks.get_contributions(kind, [said_id])
     return require_found(told.get(said_id), NO_WORDS)
 
 
 def photo(kind: str, said_id: int) -> File | None:
     """The photo that came with a contribution, and is hidden with it."""
-    return calls("photo_of", kind, said_id) if calls.knows("photo_of", kind) else None
+    return (
+        conduct_hooks.get_contribution_photo(kind, said_id)
+        if conduct_hooks.get_contribution_photo.is_implemented(kind)
+        else None
+    )
 
 
 def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
     """Beside how the words read now: what was reported, and what else of them is still shown. Oldest first."""
-    if now_said.edition == 1 or not calls.knows("editions", review.kind):
+    if now_said.edition == 1 or not conduct_hooks.list_contribution_versions.is_implemented(review.kind):
         return []
-    texts = [*calls("editions", review.kind, review.said_id, review.edition), *_on_card(review)]
+    texts = [
+        *conduct_hooks.list_contribution_versions(review.kind, review.said_id, review.edition),
+        *_on_card(review),
+    ]
     return [one for one in dict.fromkeys(texts) if clean_line(one) not in clean_line(now_said.text)]
 
 
 def _on_card(review: WordsReview) -> list[str]:
-    known = calls.knows("card_words", review.kind)
-    return list(calls("card_words", review.kind, review.said_id)) if known else []
+    known = conduct_hooks.list_card_quotations.is_implemented(review.kind)
+    return list(conduct_hooks.list_card_quotations(review.kind, review.said_id)) if known else []
 
 
 def in_all(review: WordsReview, now_said: ContributionText) -> ContributionText:
@@ -147,8 +154,8 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
     if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
         return []
     copies = [words, *_on_card(review)]
-    if calls.knows("editions", review.kind):
-        copies += calls("editions", review.kind, review.said_id, 1)
+    if conduct_hooks.list_contribution_versions.is_implemented(review.kind):
+        copies += conduct_hooks.list_contribution_versions(review.kind, review.said_id, 1)
     places = (log_queries.quoting(review.place_id, rules.QUOTED_IN, one) for one in dict.fromkeys(copies))
     return [one for quoted in places for one in quoted]
 

@@ -9,8 +9,12 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.models import IsSubject, SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.desk import desk
@@ -22,10 +26,13 @@ from micro_projects.deliberation.council.motions.queries import select_with_offi
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
+from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.context import now as door_now
 from micro_projects.web.formatting import ZONE
 
@@ -106,29 +113,27 @@ def lot_wanted() -> ColumnElement[bool]:
     )
 
 
-ANSWERS = {
-    ("lot_wanted", LOT_PURPOSE): lot_wanted,
-    ("describe", "session"): describe,
-    ("interested", "session"): interested,
-    ("panel_members", "place"): panel_members,
-    ("being_voted_on", "proposal"): being_voted_on,
-    ("decided_in_office", "proposal"): decided_in_office,
-    ("with_office", "proposal"): select_with_office,
-    ("minuted_elsewhere", "proposal"): minuted_elsewhere,
-    ("objection_upheld", "session"): objection_upheld,
-    ("desk", "council"): desk,
-    ("desk", "council_seats"): seat_desk.desk,
-    ("agenda_due", committee_rules.SET): committee_actions.set_due,
-    ("motion_decided", committee_rules.SET): committee_actions.set_decided,
-    ("agenda_due", committee_rules.REPORT): committee_actions.report_due,
-    ("motion_decided", committee_rules.REPORT): committee_actions.report_decided,
-    ("describe", "standing_committee"): committee_described,
-    ("interested", "standing_committee"): interested,
-}
-LISTENS = (
-    ("lot_drawn", LOT_PURPOSE, minutes_actions.signers_drawn),
-    ("proposals_moved", "proposal", proposals_moved),
-    ("decisions_void", "proposal", decisions_void),
-    ("role_given", "person", actions.members_changed),
-    ("role_ended", "person", actions.members_changed),
+BINDINGS = (
+    disclosure_hooks.select_lot_needed.bind(LOT_PURPOSE, lot_wanted),
+    letter_hooks.describe_subjects.bind("session", describe),
+    journal_hooks.find_interested_people.bind("session", interested),
+    disclosure_hooks.list_council_members.bind(panel_members),
+    proposal_hooks.check_council_vote_running.bind(being_voted_on),
+    proposal_hooks.check_decided_by_office.bind(decided_in_office),
+    proposal_hooks.select_office_deadline.bind(select_with_office),
+    proposal_hooks.check_minuted_in_other_cycle.bind(minuted_elsewhere),
+    disclosure_hooks.apply_upheld_objection.bind("session", objection_upheld),
+    web_hooks.list_desk_items.bind("council", desk),
+    web_hooks.list_desk_items.bind("council_seats", seat_desk.desk),
+    cycle_hooks.list_due_motions.bind(committee_rules.SET, committee_actions.set_due),
+    cycle_hooks.apply_motion_decision.bind(committee_rules.SET, committee_actions.set_decided),
+    cycle_hooks.list_due_motions.bind(committee_rules.REPORT, committee_actions.report_due),
+    cycle_hooks.apply_motion_decision.bind(committee_rules.REPORT, committee_actions.report_decided),
+    letter_hooks.describe_subjects.bind("standing_committee", committee_described),
+    journal_hooks.find_interested_people.bind("standing_committee", interested),
+    disclosure_hooks.lot_drawn.bind(LOT_PURPOSE, minutes_actions.signers_drawn),
+    proposal_hooks.proposals_transitioned.bind(proposals_moved),
+    proposal_hooks.decisions_voided.bind(decisions_void),
+    people_hooks.role_granted.bind(actions.members_changed),
+    people_hooks.role_ended.bind(actions.members_changed),
 )

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any, Protocol
+from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import IsSubject
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
+from micro_projects.deliberation.discussion.hookspecs import Motion
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import facts as opinion_facts
@@ -19,7 +21,6 @@ from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.text import clean_line
@@ -46,18 +47,6 @@ REFUSALS = {
     "no_opinion": rules.NO_OPINION,
     "price": rules.PRICE_OVER_CAP,
 }
-
-
-class Motion(Protocol):
-    """A motion as the minutes have it."""
-
-    purpose: str
-    subject_id: int
-    choice: str | None
-    yes: int
-    no: int
-    abstain: int
-    text: str
 
 
 def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
@@ -150,9 +139,13 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     lacking = condition_queries.load_conditions(rows)
     withheld = {place_id: withheld_words(place_id) for place_id in {p.place_id for p in rows}}
     counts, said = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
-    cards = calls("arguments_card", "proposal", ids) if calls.knows("arguments_card", "proposal") else {}
+    cards = (
+        discussion_hooks.get_argument_cards(ids)
+        if discussion_hooks.get_argument_cards.is_implemented()
+        else {}
+    )
     on_card = {one: {reason.text for reason in (*card.for_, *card.against)} for one, card in cards.items()}
-    hidden = calls("hidden_on_card", "proposal", ids) if cards else {}
+    hidden = discussion_hooks.list_hidden_card_passages(ids) if cards else {}
     return {
         p.id: {
             "proposal": p.code,

@@ -6,14 +6,20 @@ from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 
+from micro_projects.community.files import hookspecs as file_hooks
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.discussion import council_actions, desk_queries, page_queries, part, rules
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.photos import queries as photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions.rules import Standing
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 TITLE = N_("是否交付表决：提案%(code)s《%(title)s》")
@@ -65,26 +71,24 @@ def legality(ids: Sequence[int]) -> dict[int, Standing]:
 
 price = opinion_queries.price
 
-ANSWERS = {
-    ("legality", "proposal"): legality,
-    ("legality_rows", "proposal"): page_queries.legality_rows,
-    ("price", "proposal"): price,
-    ("agenda_due", "proposal.advance"): agenda_due,
-    ("agenda_due_of", "proposal.advance"): agenda_due,
-    ("motion_decided", "proposal.advance"): motion_decided,
-    ("disclosed_facts", "proposal"): council_actions.disclosed_facts,
-    ("said", "comment"): comment_queries.said,
-    ("editions", "comment"): comment_queries.editions,
-    ("said", "question"): question_queries.said,
-    ("file_only_for", "comment"): partial(photo_queries.only_for, "comment"),
-    ("file_only_for", "question"): partial(photo_queries.only_for, "question"),
-    ("owns_file", "comment"): photo_queries.is_authors,
-    ("photo_of", "comment"): partial(photo_queries.of, "comment"),
-    ("photo_of", "question"): partial(photo_queries.of, "question"),
-    ("desk", "deliberation"): desk_queries.desk,
-}
-LISTENS = (
-    ("minutes_stood", "session", council_actions.post_d2),
-    ("proposal_parts", "proposal", part.part),
-    ("proposal_cost", "proposal", price),
+BINDINGS = (
+    proposal_hooks.get_legality_opinions.bind(legality),
+    proposal_hooks.select_legality_opinions.bind(page_queries.legality_rows),
+    proposal_hooks.get_estimated_price.bind(price),
+    cycle_hooks.list_due_motions.bind("proposal.advance", agenda_due),
+    cycle_hooks.list_due_motions_for_subject.bind("proposal.advance", agenda_due),
+    cycle_hooks.apply_motion_decision.bind("proposal.advance", motion_decided),
+    proposal_hooks.get_deliberation_facts.bind(council_actions.disclosed_facts),
+    conduct_hooks.get_contributions.bind("comment", comment_queries.said),
+    conduct_hooks.list_contribution_versions.bind("comment", comment_queries.editions),
+    conduct_hooks.get_contributions.bind("question", question_queries.said),
+    file_hooks.select_sole_file_reader.bind("comment", partial(photo_queries.only_for, "comment")),
+    file_hooks.select_sole_file_reader.bind("question", partial(photo_queries.only_for, "question")),
+    file_hooks.check_file_owner.bind("comment", photo_queries.is_authors),
+    conduct_hooks.get_contribution_photo.bind("comment", partial(photo_queries.of, "comment")),
+    conduct_hooks.get_contribution_photo.bind("question", partial(photo_queries.of, "question")),
+    web_hooks.list_desk_items.bind("deliberation", desk_queries.desk),
+    discussion_hooks.minutes_finalized.bind(council_actions.post_d2),
+    proposal_hooks.render_proposal_sections.bind(part.part),
+    proposal_hooks.collect_proposal_costs.bind(price),
 )

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
@@ -22,7 +23,6 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import days_ahead
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import GONE, IS_GONE
@@ -172,8 +172,8 @@ def new_participant(
 
 
 def _tell_authors(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
-    if forum.about_id is not None and calls.knows("interested", "proposal"):
-        authors = sorted(calls("interested", "proposal", forum.about_id))
+    if forum.about_id is not None and journal_hooks.find_interested_people.is_implemented("proposal"):
+        authors = sorted(journal_hooks.find_interested_people("proposal", forum.about_id))
         inbox.send_notification(authors, told, url(forum), now, at_once=at_once)
 
 

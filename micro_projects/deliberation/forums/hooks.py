@@ -10,15 +10,20 @@ from flask_babel import gettext as _
 from markupsafe import Markup
 from sqlalchemy import ColumnElement, exists, select
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.deliberation.forums import draw_actions, queries, rules
 from micro_projects.deliberation.forums.desk import desk
 from micro_projects.deliberation.forums.models import Forum
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.access import may
 
 
@@ -67,14 +72,12 @@ def lot_wanted() -> ColumnElement[bool]:
     return exists().where(Forum.id == Lot.subject_id, Forum.lot_id == Lot.id, Forum.state == "drawing")
 
 
-ANSWERS = {
-    ("lot_wanted", draw_actions.PURPOSE): lot_wanted,
-    ("describe", "forum"): describe,
-    ("interested", "forum"): interested,
-    ("hearing_held", "proposal"): queries.hearing_held,
-    ("desk", "forums"): desk,
-}
-LISTENS = (
-    ("lot_drawn", draw_actions.PURPOSE, draw_actions.drawn),
-    ("proposal_parts", "proposal", part),
+BINDINGS = (
+    disclosure_hooks.select_lot_needed.bind(draw_actions.PURPOSE, lot_wanted),
+    letter_hooks.describe_subjects.bind("forum", describe),
+    journal_hooks.find_interested_people.bind("forum", interested),
+    proposal_hooks.find_completed_hearing.bind(queries.hearing_held),
+    web_hooks.list_desk_items.bind("forums", desk),
+    disclosure_hooks.lot_drawn.bind(draw_actions.PURPOSE, draw_actions.drawn),
+    proposal_hooks.render_proposal_sections.bind(part),
 )

@@ -7,7 +7,10 @@ from collections.abc import Sequence
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct.rules import ContributionText
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.deliberation.viewpoints import desk_queries, part
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.deliberation.viewpoints.arguments.models import Argument
@@ -15,6 +18,8 @@ from micro_projects.deliberation.viewpoints.groups import queries as group_queri
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Described
+from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.web import hookspecs as web_hooks
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
@@ -57,15 +62,15 @@ def card_words(comment_id: int) -> list[str]:
     return list(db.session.scalars(select(Argument.text).where(Argument.comment_id == comment_id)))
 
 
-ANSWERS = {
-    ("card_words", "comment"): card_words,
-    ("hidden_on_card", "proposal"): argument_queries.hidden_words,
-    ("on_card", "comment"): argument_queries.on_card,
-    ("describe", "conversation"): describe,
-    ("said", "statement"): statements_said,
-    ("said", "argument"): arguments_said,
-    ("arguments_card", "proposal"): part.cards,
-    ("opinion_group", "place"): group_queries.people_in,
-    ("desk", "viewpoints"): desk_queries.desk,
-}
-LISTENS = (("proposal_parts", "proposal", part.part),)
+BINDINGS = (
+    conduct_hooks.list_card_quotations.bind("comment", card_words),
+    discussion_hooks.list_hidden_card_passages.bind(argument_queries.hidden_words),
+    discussion_hooks.find_comments_on_card.bind(argument_queries.on_card),
+    letter_hooks.describe_subjects.bind("conversation", describe),
+    conduct_hooks.get_contributions.bind("statement", statements_said),
+    conduct_hooks.get_contributions.bind("argument", arguments_said),
+    discussion_hooks.get_argument_cards.bind(part.cards),
+    discussion_hooks.get_opinion_groups.bind(group_queries.people_in),
+    web_hooks.list_desk_items.bind("viewpoints", desk_queries.desk),
+    proposal_hooks.render_proposal_sections.bind(part.part),
+)

@@ -13,12 +13,12 @@ from typing import Any
 
 from flask_babel import gettext as _
 
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts.own_parts import Withheld
 from micro_projects.disclosure.facts.places import COLUMNS
 from micro_projects.disclosure.facts.values import DATE, NOWHERE, FormattedFact, Where, format_fact, label
 from micro_projects.disclosure.facts.words import BOOLEANS, MAPS, MONEY
 from micro_projects.kernel.disclosure import disclosure_codes
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import day
@@ -127,9 +127,13 @@ def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
     listed = facts.get("projects")
     rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
     codes = [row["code"] for row in rows if isinstance(row.get("code"), str)]
-    if not codes or len(rows) != len(listed or ()) or not calls.knows("titles", "proposal"):
+    if (
+        not codes
+        or len(rows) != len(listed or ())
+        or not disclosure_hooks.get_proposal_titles.is_implemented()
+    ):
         return dict(facts)
-    titles = calls("titles", "proposal", codes)
+    titles = disclosure_hooks.get_proposal_titles(codes)
     return {**facts, "projects": [{"title": titles.get(row.get("code")), **row} for row in rows]}
 
 

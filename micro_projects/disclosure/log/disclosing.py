@@ -21,6 +21,7 @@ from sqlalchemy.sql.dml import ReturningUpdate
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
 from micro_projects.disclosure.log.run import Run
@@ -29,7 +30,6 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.disclosure import disclosure_kinds
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.tlog import merkle
 from micro_projects.web import preview
@@ -129,7 +129,7 @@ def disclose(
     _write(row, salted)
     if ref is not None:  # who follows the subject hears of it
         entered = Sentence(sentence.msgid, sentence.facts, f"{row.log_id}-{row.index}")
-        calls.emit("disclosed", ref.kind, ref, kind, entered, at)
+        disclosure_hooks.entry_disclosed.emit(ref.kind, ref, kind, entered, at)
     return row
 
 

@@ -14,12 +14,12 @@ from sqlalchemy import Table, and_, bindparam, delete, func, select, update
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.db import bulk
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import disclosing, population
 from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.kernel.lot import Draw
 from micro_projects.kernel.refusal import N_
@@ -122,7 +122,7 @@ def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
     db.session.flush()
     if whole.unwritten:
         db.session.execute(delete(LotPopulation).where(LotPopulation.lot_id == lot.id))
-    calls.emit("lot_drawn", lot.purpose, lot, whole.members, by, now)
+    disclosure_hooks.lot_drawn.emit(lot.purpose, lot, whole.members, by, now)
 
 
 # -- by the clock ------------------------------------------------------------------------------------------

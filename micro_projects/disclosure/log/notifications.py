@@ -6,16 +6,17 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal import interested as parts
 from micro_projects.community.letters import passing_on
 from micro_projects.community.letters.actions import batch_notifications, send_notification
 from micro_projects.community.people.queries import holders
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.i18n.messages import build_message
@@ -87,7 +88,7 @@ def interested(notice: Notice) -> set[int]:
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:
     """A period became longer: who has a part, may appeal or objects, and where the sheet is missing the workers."""
-    people = interested(notice) | calls("may_appeal", "notice", notice)
+    people = interested(notice) | disclosure_hooks.find_possible_appellants(notice)
     if reason == "unposted":
         people |= {h.person_id for h in holders(notice.path, now, ("worker",))}
     of_end(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)
@@ -105,8 +106,8 @@ def of_end(people: set[int], objectors: set[int], msgid: str, notice: Notice, no
 
 def released(notice: Notice, subject: Subject, title: str, now: datetime) -> None:
     """Its gate opened."""
-    if calls.knows("interested", subject.kind):
-        people = set(calls("interested", subject.kind, subject.id))
+    if journal_hooks.find_interested_people.is_implemented(subject.kind):
+        people = set(journal_hooks.find_interested_people(subject.kind, subject.id))
         send_notification(
             people,
             build_message(RELEASED, what=build_message(KINDS[notice.kind].name), subject=title),

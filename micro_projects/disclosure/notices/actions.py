@@ -16,6 +16,7 @@ from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.db import bulk
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.log import notifications, queries, rules
 from micro_projects.disclosure.log.disclosing import current_log, disclose
@@ -29,7 +30,6 @@ from micro_projects.disclosure.sheets import rules as sheet_rules
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
@@ -85,7 +85,7 @@ def post_notice(
         shut_gates([supersedes], [one.id for one in subjects])
     journal.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
     notifications.posted(notice, _people(subjects), now)
-    calls.emit("notice_posted", "notice", notice, subjects, now)
+    disclosure_hooks.notice_posted.emit(notice, subjects, now)
     return notice
 
 
@@ -196,13 +196,13 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
         .values(released_at=now)
     )
     journal.write_audit_entry(by, "notice.release", subject, now, notice=notice.code)
-    goes_on = not calls.knows("waits_for", subject.kind) or calls(
-        "waits_for", subject.kind, subject.id, notice
-    )
+    goes_on = not disclosure_hooks.check_waits_for_notice.is_implemented(
+        subject.kind
+    ) or disclosure_hooks.check_waits_for_notice(subject.kind, subject.id, notice)
     if goes_on:
         notifications.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
     _disclose_release(notice, subject, RELEASED if goes_on else rules.ONLY_OVER, now)
-    calls.emit("gate_opened", subject.kind, subject.id, notice.kind, by, now)
+    disclosure_hooks.notice_released.emit(subject.kind, subject.id, notice.kind, by, now)
 
 
 def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:

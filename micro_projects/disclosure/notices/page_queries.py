@@ -11,6 +11,7 @@ from typing import Any, NamedTuple, TypeVar
 from sqlalchemy import Executable, Select, String, and_, case, cast, false, func, or_, select
 
 from micro_projects.community.files.models import File
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -36,7 +37,6 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.sheets.models import NoticeSheet
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
@@ -125,8 +125,8 @@ def described(subjects: Iterable[Subject]) -> dict[int, Described]:
         ids[subject.kind].append(subject.id)
     made: dict[int, Described] = {}
     for kind, of_kind in ids.items():
-        if calls.knows("describe", kind):
-            made |= calls("describe", kind, of_kind)
+        if letter_hooks.describe_subjects.is_implemented(kind):
+            made |= letter_hooks.describe_subjects(kind, of_kind)
     return made
 
 

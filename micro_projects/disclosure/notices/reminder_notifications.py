@@ -7,11 +7,11 @@ from datetime import datetime, time, timedelta
 
 from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people.queries import holders
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import Objection
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -27,8 +27,8 @@ NOBODY = N_("异议%(code)s还没有人可以办理，%(due)s再指定一次；�
 def ending(notice: Notice, now: datetime) -> None:
     """A period ends tomorrow: those with a part, whoever objected, and of a cycle's notice the council."""
     people = notifications.interested(notice)
-    if notice.kind.startswith("D") and calls.knows("panel_members", "place"):
-        people |= set(calls("panel_members", "place", notice.place_id))
+    if notice.kind.startswith("D") and disclosure_hooks.list_council_members.is_implemented():
+        people |= set(disclosure_hooks.list_council_members(notice.place_id))
     notifications.of_end(people, objections.objectors(notice.id), ENDING, notice, now)
 
 

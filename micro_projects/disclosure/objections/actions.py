@@ -10,6 +10,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice
@@ -20,7 +21,6 @@ from micro_projects.disclosure.periods.queries import gains_days, seems_over
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
@@ -94,8 +94,10 @@ def enter_objection(
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received)
         require(box_on > today or not _owed(notice, received, now), DAYS_OWED)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
-        if said.subject and calls.knows("goes_on_in", said.subject.kind):
-            said = replace(said, subject=calls("goes_on_in", said.subject.kind, said.subject.id))
+        if said.subject and disclosure_hooks.find_merge_target.is_implemented(said.subject.kind):
+            said = replace(
+                said, subject=disclosure_hooks.find_merge_target(said.subject.kind, said.subject.id)
+            )
         require(not _moved_on(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
     if person_id is None:

@@ -22,12 +22,12 @@ from sqlalchemy import (
 
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.db.query_cache import built_once, get_alias
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.log.queries import gate_to_come
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
 from micro_projects.disclosure.objections.rules import AT_ONCE, OPEN
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 
 _UNDECIDED = Objection.state.in_(("received", "acknowledged"))
 
@@ -75,7 +75,10 @@ def _select_took_part(
 def has_part(person_id: int) -> ColumnElement[bool]:
     """Of an `Objection` in a statement: somebody has an interest in what it bears on, or handles it and acted on it."""
     of, whole = NoticeSubject.subject_id, Objection.subject_id.is_(None)
-    interests = [calls("has_interest", kind, person_id, of) for kind in calls.kinds("has_interest")]
+    interests = [
+        disclosure_hooks.select_has_interest(kind, person_id, of)
+        for kind in disclosure_hooks.select_has_interest.kinds()
+    ]
     interest = exists().where(
         NoticeSubject.notice_id == Objection.notice_id,
         or_(whole, Objection.subject_id == of),

@@ -18,6 +18,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as places
 from micro_projects.db import bulk
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import notifications
 from micro_projects.disclosure.log.disclosing import many
 from micro_projects.disclosure.log.models import Notice
@@ -26,7 +27,6 @@ from micro_projects.disclosure.objections.models import Objection, ObjectionDeci
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
@@ -313,11 +313,11 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
             if one not in corrected or not corrections.said_before(upheld[0], notice, one, upheld):
                 borne.setdefault(corrected.get(one, notice), []).append(one)
         for bears, some in borne.items():
-            if calls.knows("objection_upheld_each", kind):
-                calls("objection_upheld_each", kind, some, bears, outcome, by, now)
+            if disclosure_hooks.apply_upheld_objection_in_bulk.is_implemented(kind):
+                disclosure_hooks.apply_upheld_objection_in_bulk(kind, some, bears, outcome, by, now)
                 continue
             for one in some:
-                calls("objection_upheld", kind, one, bears, outcome, by, now)
+                disclosure_hooks.apply_upheld_objection(kind, one, bears, outcome, by, now)
 
 
 def _set(objections: Sequence[Objection], **values: Any) -> None:

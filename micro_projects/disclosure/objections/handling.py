@@ -20,6 +20,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
 from micro_projects.db.expressions import starts_with
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import lots, notifications
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import LogEntry, Lot, Notice
@@ -27,7 +28,6 @@ from micro_projects.disclosure.objections import bearing, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.formatting import ZONE
@@ -127,9 +127,9 @@ def find(objection: Objection, notice: Notice, now: datetime, after: str, withou
     if like in officers:  # what belongs together is answered by one
         officers = [like, *officers]
     chosen = rules.chosen_handler(level, officers, districts, out)
-    if chosen or not calls.knows("panel_members", "place"):
+    if chosen or not disclosure_hooks.list_council_members.is_implemented():
         return Found(chosen)
-    members = list(calls("panel_members", "place", notice.place_id))
+    members = list(disclosure_hooks.list_council_members(notice.place_id))
     used = queries.earlier_panelists(objection.id)
     return Found(None, queries.fresh(members, interested(objection), used, rules.PANEL))
 

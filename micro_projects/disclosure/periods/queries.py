@@ -14,6 +14,7 @@ from micro_projects.community.places.models import CalendarVersion
 from micro_projects.db.expressions import few_after
 from micro_projects.db.query_cache import built_once
 from micro_projects.db.types import UtcDateTime
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards import rules as down_rules
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
@@ -22,7 +23,6 @@ from micro_projects.disclosure.periods.models import NoticeExtension
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.periods.uptime_queries import current_outage
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 
 
 def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
@@ -184,7 +184,7 @@ def _waiting() -> ColumnElement[bool]:
 
 def _owed_days() -> ColumnElement[bool]:
     """That outages and holidays count for a `Notice`: it holds something back, or a time to appeal ends with it."""
-    appealable: Select[int] = calls("appealable", "notice")
+    appealable: Select[int] = disclosure_hooks.select_appealable_notices()
     return Notice.id.in_(union_all(_holding(), appealable.correlate(None)))
 
 

@@ -17,6 +17,7 @@ from micro_projects.community.files import actions as file_actions
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.periods import making_up
@@ -25,7 +26,6 @@ from micro_projects.disclosure.redactions.models import Redaction, RedactionAppe
 from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
@@ -129,7 +129,7 @@ def hide(row: Redaction) -> None:
     for file in queries.files(row):
         file_actions.seal(file)
     db.session.flush()
-    calls.emit("withheld", "disclosure", row.log_id, row.index)
+    disclosure_hooks.redaction_changed.emit(row.log_id, row.index)
 
 
 def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
@@ -234,7 +234,7 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
     for file in queries.files(row):
         file_actions.unseal(file)
     db.session.flush()
-    calls.emit("withheld", "disclosure", row.log_id, row.index)
+    disclosure_hooks.redaction_changed.emit(row.log_id, row.index)
     words = build_message(UPHELD, code=row.code)
     _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": True})
 

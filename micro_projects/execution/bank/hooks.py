@@ -6,6 +6,7 @@ from flask import render_template
 from markupsafe import Markup
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.bank.desk import desk
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import attempt_queries
@@ -15,6 +16,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.access import may
 
 
@@ -58,9 +60,9 @@ def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
     }
 
 
-ANSWERS = {("desk", "bank"): desk}
-LISTENS = (
-    ("payment_parts", "payment", payment_part),
-    ("refund_parts", "project", refund_parts),
-    ("restored", "place", order_actions.restored),
+BINDINGS = (
+    web_hooks.list_desk_items.bind("bank", desk),
+    project_hooks.render_payment_sections.bind(payment_part),
+    project_hooks.render_refund_statuses.bind(refund_parts),
+    web_hooks.backup_restored.bind(order_actions.restored),
 )

@@ -12,15 +12,16 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.places import queries as places
 from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import BEING_ACCEPTED
 from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 
 ASKED_WITHIN = timedelta(days=90)
@@ -28,21 +29,6 @@ ASKED_WITHIN = timedelta(days=90)
 
 
 @unpacks_until("mended")
-class Defect(NamedTuple):
-    """Something about a project that is not mended: it keeps the retention. Told by the packages it was reported in."""
-
-    id: int
-    """Of its subject."""
-    title: str
-    url: str
-    since: datetime | None
-    """When it became somebody's turn to mend it, the last time; None while it is nothing for the contractor to mend."""
-    mended: bool = False
-    """The contractor says so; whoever reported it has not answered yet."""
-    reported_at: datetime | None = None
-    """The first time, however often it was reopened."""
-
-
 class Open(NamedTuple):
     """A defect, and until when the contractor may mend it before somebody else does."""
 
@@ -53,7 +39,7 @@ class Open(NamedTuple):
 def defects(project: Project, days: int) -> list[Open]:
     """What is open about a project, oldest first; `days` the contractor has to mend one."""
     told: list[Defect] = [
-        one for some in calls.emit("project_defects", "project", project.id) for one in some
+        one for some in project_hooks.collect_project_defects.emit(project.id) for one in some
     ]
     if project.retention_until and project.state in BEING_ACCEPTED:
         told.append(

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import Executable, Select, func, literal, or_, select
 
 from micro_projects.db.query_cache import built_once
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
@@ -18,7 +19,6 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.waiting import WORK
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 
 
@@ -67,7 +67,7 @@ def _records(contractor_ids: Sequence[int]) -> Executable:
 
 def defects(contractor_id: int) -> tuple[int, int, int]:
     """Under warranty: reported by residents, mended in time, left late by the firm; neighbourhood answers."""
-    counted: tuple[int, int, int] = calls("firm_defects", "contractor", contractor_id)
+    counted: tuple[int, int, int] = project_hooks.count_contractor_defects(contractor_id)
     return counted
 
 
@@ -116,9 +116,9 @@ def _evaluated(column: Any) -> Select[Any]:
 
 def _findings() -> Any:
     """Counted by oversight, which stands above this package."""
-    if not calls.knows("finding_count", "project"):
+    if not project_hooks.select_defect_count.is_implemented():
         return literal(0)
-    counted = calls("finding_count", "project", Contract.project_id, _during)
+    counted = project_hooks.select_defect_count(Contract.project_id, _during)
     return _of(select(func.sum(counted)).select_from(Contract))
 
 

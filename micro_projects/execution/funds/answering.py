@@ -9,9 +9,9 @@ from typing import Any
 from flask import render_template, url_for
 from flask_babel import gettext as _
 
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.places.models import Place
 from micro_projects.execution.funds.statement.closing_queries import project_ids
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.text import told_apart
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -34,7 +34,7 @@ def build_breadcrumbs(place: Place, year: int) -> list[tuple[str, str]]:
 def titles(cycle_id: int) -> dict[str, str]:
     """A cycle's projects: code → what each is called; two statements."""
     ids = project_ids(cycle_id)
-    known = calls("describe", "project", list(ids.values())) if ids else {}
+    known = letter_hooks.describe_subjects("project", list(ids.values())) if ids else {}
     called = {code: known[one].title for code, one in ids.items() if one in known}
     return dict(zip(called, told_apart(list(called.values()), list(called)), strict=True))
 

@@ -8,14 +8,19 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.models import Cycle
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.desk import desk
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.rounds import queries as rounds
+from micro_projects.web import hookspecs as web_hooks
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
@@ -72,19 +77,17 @@ def overshoot_available(cycle_id: int) -> Money:
     return max(ZERO, queries.balance(cycle_id, "urgent_reserve") - ordered)
 
 
-ANSWERS = {
-    ("pool_available", "cycle"): pool_available,
-    ("urgent_available", "cycle"): urgent_available,
-    ("overshoot_available", "cycle"): overshoot_available,
-    ("desk", "funds"): desk,
-}
-LISTENS = (
-    ("cycle_opened", "cycle", cycle_opened),
-    ("cycle_ended", "cycle", closing_actions.end_year),
-    ("round_frozen", "round", round_frozen),
-    ("round_voiding", "round", round_voiding),
-    ("round_voided", "round", round_voided),
-    ("cycle_unfinished", "cycle", cycle_unfinished),
-    ("cycle_waits", "cycle", queries.cycle_waits),
-    ("project_links", "project", project_links),
+BINDINGS = (
+    voting_hooks.get_round_budget.bind(pool_available),
+    proposal_hooks.get_urgent_budget.bind(urgent_available),
+    voting_hooks.get_allowed_overshoot.bind(overshoot_available),
+    web_hooks.list_desk_items.bind("funds", desk),
+    cycle_hooks.cycle_opened.bind(cycle_opened),
+    cycle_hooks.cycle_ended.bind(closing_actions.end_year),
+    voting_hooks.round_frozen.bind(round_frozen),
+    voting_hooks.round_voiding.bind(round_voiding),
+    voting_hooks.round_voided.bind(round_voided),
+    cycle_hooks.check_cycle_unfinished.bind(cycle_unfinished),
+    cycle_hooks.select_cycle_unfinished.bind(queries.cycle_waits),
+    project_hooks.collect_project_links.bind(project_links),
 )

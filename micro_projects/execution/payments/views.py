@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.rules import READERS
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.contracts.models import Contract
@@ -36,7 +37,6 @@ from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STAT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Mending
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
@@ -99,7 +99,7 @@ def payment(code: str, number: int) -> Any:
         may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,
-        parts=calls.emit("payment_parts", "payment", whole.project, line.request, by),
+        parts=project_hooks.render_payment_sections.emit(whole.project, line.request, by),
         causes=payment_rules.causes(line.request.kind),
     )
 

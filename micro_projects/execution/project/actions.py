@@ -9,6 +9,7 @@ from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.project import waiting
 from micro_projects.execution.project.disclosing import disclose
@@ -16,7 +17,6 @@ from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
@@ -65,7 +65,7 @@ def bear(
     waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, days))
     words = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
     funds.commit(by, subject, cost, words, now, urgent=urgent)
-    calls.emit("project_funded", "project", project, by, now)
+    project_hooks.project_funded.emit(project, by, now)
     return project
 
 

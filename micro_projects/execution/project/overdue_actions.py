@@ -12,6 +12,7 @@ from micro_projects.deliberation.council.motions.queries import select_with_offi
 from micro_projects.deliberation.council.sessions.models import Motion
 from micro_projects.disclosure.objections.rules import OPEN
 from micro_projects.execution import clock_queries
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes import queries as freeze_queries
@@ -31,7 +32,6 @@ from micro_projects.execution.settlement.models import Mending
 from micro_projects.execution.settlement.rules import reply_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.access import permit
@@ -105,7 +105,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     if wait.holder == "contractor" and wait.what != "reclaim":  # paying back needs no role
         _ask_for_a_term(project, _holders(project, wait, now), now)
     if wait.holder == "supervisor":
-        calls.emit("supervisor_silent", "project", project.id, wait.what, by, now)
+        project_hooks.supervisor_overdue.emit(project.id, wait.what, by, now)
     words = build_message(
         LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from micro_projects.community.people import queries as people
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.payments.models import PaymentRequest
@@ -12,15 +13,14 @@ from micro_projects.execution.project import asked_queries, award_queries, queri
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require, require_found
 
 
 def supervisors(project: Project) -> set[int]:
     """Persons drawn to supervise a project; oversight answers."""
-    if not calls.knows("supervisors", "project"):
+    if not project_hooks.find_project_supervisors.is_implemented():
         return set()
-    drawn: set[int] = calls("supervisors", "project", project.id)
+    drawn: set[int] = project_hooks.find_project_supervisors(project.id)
     return drawn
 
 
@@ -78,12 +78,12 @@ def contract_in_force(project: Project) -> Contract:
 
 def holds(project: Project) -> list[str]:
     """A supervisor's open holds on payments, in words; oversight answers."""
-    return [str(reason) for told in calls.emit("payment_holds", "project", project.id) for reason in told]
+    return [str(reason) for told in project_hooks.collect_payment_holds.emit(project.id) for reason in told]
 
 
 def open_findings(project: Project) -> list[int]:
     """Findings not yet closed; oversight answers."""
-    return [int(f) for told in calls.emit("open_findings", "project", project.id) for f in told]
+    return [int(f) for told in project_hooks.collect_open_findings.emit(project.id) for f in told]
 
 
 def hands(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:

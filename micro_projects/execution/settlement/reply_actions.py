@@ -11,6 +11,7 @@ from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
@@ -29,7 +30,6 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
@@ -144,7 +144,9 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
     db.session.flush()
     journal.write_audit_entry(by, "project.waive_penalty", project.ref, now, fen=stands.fen)
     council = (
-        calls("panel_members", "place", project.place_id) if calls.knows("panel_members", "place") else []
+        disclosure_hooks.list_council_members(project.place_id)
+        if disclosure_hooks.list_council_members.is_implemented()
+        else []
     )
     inbox.send_notification(
         council,

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from flask_babel import gettext as _
 from sqlalchemy import select
 
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.extensions import db
 from micro_projects.kernel.subject import Described
 from micro_projects.neighbourhood.exchange.models import Need, Partner
@@ -24,5 +25,8 @@ def needs(ids: Sequence[int]) -> dict[int, Described]:
     return {n.id: Described(_("邻里需求%(code)s", code=n.code), f"/needs/{n.code}") for n in rows}
 
 
-ANSWERS = {("describe", "partner"): partners, ("describe", "need"): needs}
+BINDINGS = (
+    letter_hooks.describe_subjects.bind("partner", partners),
+    letter_hooks.describe_subjects.bind("need", needs),
+)
 """Joined to the package's."""

@@ -12,8 +12,8 @@ from micro_projects.db import bulk
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.neighbourhood import hookspecs as neighbourhood_hooks
 from micro_projects.neighbourhood.lists import queries, rules
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
 from micro_projects.neighbourhood.lists.table import Entry, written
@@ -57,7 +57,7 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
         facts={"list": kind, "number": edition.number, "lines": len(made)},
         attachments={"list": ("text/csv", table.encode())},
     )
-    calls.emit("list_published", "place", place, kind, made, now)
+    neighbourhood_hooks.list_published.emit(place, kind, made, now)
     return edition
 
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.conduct.rules import concerned
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import notifications, queries, rules
@@ -89,7 +89,11 @@ def apart(matter: Matter, names: Mapping[int, str], reporters: set[int] | None =
     if matter.topic == "honesty":
         words = queries.complained(matter)
         aside |= {person for person, name in names.items() if concerned(words, {name})}
-        aside |= calls("interested", matter.about_kind, matter.about_id) if matter.about_id else set()
+        aside |= (
+            journal_hooks.find_interested_people(matter.about_kind, matter.about_id)
+            if matter.about_id
+            else set()
+        )
     return aside
 
 

@@ -11,13 +11,13 @@ from flask_babel import gettext as _
 from micro_projects.community.files import queries as files
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import READERS
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.queries import ModerationStatus
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
 from micro_projects.neighbourhood.service_requests import forms, page_queries, queries, rules, visiting
@@ -153,7 +153,7 @@ def _about(matter: Matter) -> Described:
     if matter.about_id is None:
         place = places.by_id(matter.place_id)
         return Described(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
-    known: dict[int, Described] = calls("describe", matter.about_kind, [matter.about_id])
+    known: dict[int, Described] = letter_hooks.describe_subjects(matter.about_kind, [matter.about_id])
     return known[matter.about_id]
 
 

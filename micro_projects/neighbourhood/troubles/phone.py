@@ -14,8 +14,8 @@ from micro_projects.neighbourhood.service_requests.dispatching import handles
 from micro_projects.neighbourhood.service_requests.forms import Answer
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles.handling import helps
+from micro_projects.supervision.oversight.hookspecs import Task
 from micro_projects.supervision.oversight.phone.answering import for_phone
-from micro_projects.supervision.oversight.phone.tasks import Task
 from micro_projects.supervision.oversight.phone.views import phone
 from micro_projects.web.optimistic_lock import record_version
 

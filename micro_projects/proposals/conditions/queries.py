@@ -16,7 +16,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
@@ -39,7 +39,11 @@ def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
 
 @built_once
 def _rows_of(ids: Sequence[int]) -> Executable:
-    legality = [calls("legality_rows", "proposal", ids)] if calls.knows("legality_rows", "proposal") else []
+    legality = (
+        [proposal_hooks.select_legality_opinions(ids)]
+        if proposal_hooks.select_legality_opinions.is_implemented()
+        else []
+    )
     return union_all(condition_rows.risks(ids), condition_rows.promises(ids), *legality)
 
 

@@ -10,9 +10,9 @@ from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.kernel.text import clean_line, clean_paragraphs
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment
@@ -93,7 +93,7 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
     It was held on the text that was assessed, or a later one. An assessment that is confirmed for an amended text
     takes its hearing along; one that is made `anew` of a text that was never heard has none.
     """
-    if not calls.knows("hearing_held", "proposal"):
+    if not proposal_hooks.find_completed_hearing.is_implemented():
         return ""
     known = [
         one.assessment
@@ -102,7 +102,7 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
     ]
     assessed = next((one.version for one in known if one.confirms_id is None), proposal.version)
     since = queries.version(proposal.id, assessed).made_at
-    return calls("hearing_held", "proposal", proposal.id, since) or (known[0].hearing if known else "")
+    return proposal_hooks.find_completed_hearing(proposal.id, since) or (known[0].hearing if known else "")
 
 
 def _require_may(by: Actor, proposal: Proposal) -> None:

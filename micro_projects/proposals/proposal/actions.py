@@ -18,10 +18,10 @@ from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.points.actions import carry_point
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
@@ -255,7 +255,7 @@ def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) ->
     db.session.add(row)
     db.session.flush()
     similar_actions.index(proposal, words.title, words.problem)
-    calls.emit("proposal_written", "proposal", proposal, row, now)
+    proposal_hooks.proposal_text_changed.emit(proposal, row, now)
     return row
 
 

@@ -22,11 +22,11 @@ from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import due_queries
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import notifications, page_queries, queries, rules, urgent_actions
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
@@ -129,7 +129,7 @@ def _supplements(
     for before, some in together.items():
         cycle, ids = queries.cycle_of(some[0]), [one.id for one in some]
         versions, screenings = queries.versions(ids), page_queries.screenings(ids)
-        extra = calls("disclosed_facts", "proposal", ids) if _answered(kind) else {}
+        extra = proposal_hooks.get_deliberation_facts(ids) if _answered(kind) else {}
         withheld = withheld_words(cycle.place_id)
         told = [_facts(p, versions[p.id], screenings.get(p.id), withheld) | extra.get(p.id, {}) for p in some]
         notice = post_notice(
@@ -152,7 +152,7 @@ def _supplements(
 
 
 def _answered(kind: str) -> bool:
-    return kind == "D2" and calls.knows("disclosed_facts", "proposal")
+    return kind == "D2" and proposal_hooks.get_deliberation_facts.is_implemented()
 
 
 def _why(why: str, proposals: Sequence[Proposal]) -> Sentence:
@@ -234,7 +234,7 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         _tell_authors(selected, notifications.DEFERRED, now)
     else:
         for one in proposals:
-            calls.emit("round_void", "proposal", one.id, notice, by, now)
+            proposal_hooks.result_objection_upheld.emit(one.id, notice, by, now)
 
 
 def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
@@ -256,7 +256,7 @@ def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Act
     ids = [one.id for one in proposals]
     shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
     if staying := _staying(proposals):
-        calls.emit("decisions_void", "proposal", staying, by, now)
+        proposal_hooks.decisions_voided.emit(staying, by, now)
         proposals = [one for one in proposals if one not in staying]
     take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
@@ -285,7 +285,7 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
     _tell_authors([one for one in asked if one not in staying], follows, now)
     notifications.pass_on(asked, notifications.TELL_TO_AMEND, now)
     if on_ballot := _in(owing, "on_ballot"):
-        calls.emit("not_approvable", "proposal", on_ballot, by, now)
+        proposal_hooks.proposals_disqualified.emit(on_ballot, by, now)
 
 
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:

@@ -11,8 +11,8 @@ from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.letters.queries import followers_of
 from micro_projects.disclosure.log.disclosing import disclose_about, many
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions.queries import interested
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.machine import MACHINE
@@ -81,7 +81,7 @@ def transition_proposal(proposal: Proposal, act: str, *, by: Actor, at: datetime
 
 def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
     """Facts of a step that follows from a motion: they say so where the sub-district decided in the council's place."""
-    return {"by_office": True} if calls("decided_in_office", "proposal", proposal.id, now) else {}
+    return {"by_office": True} if proposal_hooks.check_decided_by_office(proposal.id, now) else {}
 
 
 def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
@@ -95,10 +95,10 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
             _disclose(proposal, AFTER_UPHELD, before, at)
         elif act in STEPPED and (before, act) not in QUIET:
             _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], before, at)
-        elif act in MINUTED_ELSEWHERE and calls("minuted_elsewhere", "proposal", proposal):
+        elif act in MINUTED_ELSEWHERE and proposal_hooks.check_minuted_in_other_cycle(proposal):
             _disclose(proposal, MINUTED_ELSEWHERE[act], before, at)
-        calls.emit("proposal_moved", "proposal", proposal, act, at)
-    calls.emit("proposals_moved", "proposal", proposals, act, by, at)
+        proposal_hooks.proposal_transitioned.emit(proposal, act, at)
+    proposal_hooks.proposals_transitioned.emit(proposals, act, by, at)
 
 
 def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
@@ -155,5 +155,7 @@ def require_no_interest(by: Actor, proposal: Proposal) -> None:
 
 def require_no_vote(*proposals: Proposal) -> None:
     """Refuse a change of what the council is voting on: nobody undoes a vote whose course they see and dislike."""
-    if calls.knows("being_voted_on", "proposal"):
-        require(not calls("being_voted_on", "proposal", [one.id for one in proposals]), rules.BEING_VOTED_ON)
+    if proposal_hooks.check_council_vote_running.is_implemented():
+        require(
+            not proposal_hooks.check_council_vote_running([one.id for one in proposals]), rules.BEING_VOTED_ON
+        )

@@ -18,8 +18,8 @@ from micro_projects.disclosure.objections import holds
 from micro_projects.disclosure.objections.holds import Held
 from micro_projects.disclosure.periods.queries import seems_over
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.proposal import lost_days, page_queries, queries, rules
@@ -77,7 +77,7 @@ def life(proposal: Any) -> list[dict[str, Any]]:
     past = page_queries.past(proposal.id)
     reached = proposal.state not in rules.BEFORE_BALLOT  # before, no round and no project has it in hand
     known = reached or any(step.act == "proposal.ballot" for step in past)
-    for told in calls.emit("proposal_life", "proposal", proposal.id) if known else ():
+    for told in proposal_hooks.collect_proposal_history.emit(proposal.id) if known else ():
         if isinstance(told, dict):
             later.append({"when": "", **told})
         else:

@@ -12,14 +12,15 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.queries import history
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
 from micro_projects.disclosure.periods.queries import gains_days
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import notifications, queries, rules
 from micro_projects.proposals.proposal.actions import add_version, give_number, new_row
 from micro_projects.proposals.proposal.models import Proposal
@@ -40,7 +41,7 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     words = words.clean()
     require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
-    left, cap = calls("urgent_available", "cycle", cycle.id), cycle.pack.cap(words.kind)
+    left, cap = proposal_hooks.get_urgent_budget(cycle.id), cycle.pack.cap(words.kind)
     left = max(ZERO, left - Money.sum(one.estimate for one in queries.urgent_on_notice(cycle.id)))
     require(
         words.estimate <= min(left, cap), rules.URGENT_TOO_DEAR, estimate=words.estimate, left=left, cap=cap
@@ -51,7 +52,9 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     give_number(proposal, cycle, queries.next_number(cycle.id), now)
     add_version(proposal, words, author, now)
     transition_proposal(proposal, "urge", by=by, at=now, matter=matter)
-    notifications.send(calls("panel_members", "place", cycle.place_id), notifications.URGENT, proposal, now)
+    notifications.send(
+        disclosure_hooks.list_council_members(cycle.place_id), notifications.URGENT, proposal, now
+    )
     notifications.send([author], notifications.CARRIED, proposal, now)
     sentence = build_message(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
     what = {"kind": words.kind, "location": words.location, "wish": mark_user_text(words.wish)}
@@ -74,7 +77,7 @@ def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None
         transition_proposal(proposal, "stop", by=by, at=now, notice=notice_code)
     elif proposal.state != "withdrawn" and all(e.act != "proposal.stop" for e in history(proposal.ref)):
         journal.write_audit_entry(by, "proposal.stop", proposal.ref, now, notice=notice_code)
-        calls.emit("proposal_moved", "proposal", proposal, "stop", now)
+        proposal_hooks.proposal_transitioned.emit(proposal, "stop", now)
 
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:

@@ -19,10 +19,10 @@ from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.disclosure.periods import making_up
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import due_queries, told_queries
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.proposal import (
@@ -88,7 +88,7 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     told = approved if ruling.approved else refused
     notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
     if ruling.approved:
-        calls.emit("proposal_approved", "proposal", proposal, by, now)
+        proposal_hooks.proposal_approved.emit(proposal, by, now)
     else:
         notifications.send(_conveners(proposal, now), ask, proposal, now, until=ask_until(proposal))
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
@@ -150,8 +150,8 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     told = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
     notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
-    event = "proposal_approved" if ruling.approved else "proposal_refused"
-    calls.emit(event, "proposal", proposal, by, now)
+    event = proposal_hooks.proposal_approved if ruling.approved else proposal_hooks.proposal_refused
+    event.emit(proposal, by, now)
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED_FINALLY, now)
     return row
 
@@ -170,7 +170,7 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
         return
     transition_proposal(proposal, "lapse", by=by, at=now)
     notifications.send([proposal.author_id], notifications.REFUSED_FINALLY, proposal, now)
-    calls.emit("proposal_refused", "proposal", proposal, by, now)
+    proposal_hooks.proposal_refused.emit(proposal, by, now)
     sentence = build_message(ASK_LAPSED, code=proposal.code, title=proposal.title)
     _disclose("proposal.refused_finally", sentence, proposal, now, {})
 
@@ -182,8 +182,8 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
         queries.hash_in_notice(proposal.id, "D2"),
         queries.hash_in_notice(proposal.id, "D3"),
     ]
-    if calls.knows("resolved_hash", "proposal"):
-        voted: bytes | None = calls("resolved_hash", "proposal", proposal.id)
+    if proposal_hooks.get_voted_text_hash.is_implemented():
+        voted: bytes | None = proposal_hooks.get_voted_text_hash(proposal.id)
         chain += [voted] if voted is not None else []
     return chain
 

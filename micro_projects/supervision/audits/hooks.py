@@ -9,6 +9,10 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
+from micro_projects.community.files import hookspecs as file_hooks
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
@@ -16,6 +20,8 @@ from micro_projects.supervision.audits import follow_up_actions, queries, rules
 from micro_projects.supervision.audits.desk import desk
 from micro_projects.supervision.audits.flags import desk_reading
 from micro_projects.supervision.audits.models import Audit
+from micro_projects.supervision.oversight import hookspecs as oversight_hooks
+from micro_projects.web import hookspecs as web_hooks
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
@@ -35,14 +41,12 @@ def begins_at(who: Actor) -> str:
     return url_for("audits.desk") if who.roles == {"auditor"} else ""
 
 
-ANSWERS = {
-    ("audit_covers", "place"): covers,
-    ("describe", "audit"): describe,
-    ("desk", "audits"): desk,
-    ("file_only_for", "audit"): queries.attachment_only_for,
-    ("unmasked", "place"): desk_reading.unmasked,
-}
-LISTENS = (
-    ("begins_at", "person", begins_at),
-    ("finding_raised", "finding", follow_up_actions.belongs),
+BINDINGS = (
+    conduct_hooks.check_audit_covers_place.bind(covers),
+    letter_hooks.describe_subjects.bind("audit", describe),
+    web_hooks.list_desk_items.bind("audits", desk),
+    file_hooks.select_sole_file_reader.bind("audit", queries.attachment_only_for),
+    oversight_hooks.count_unmaskings.bind(desk_reading.unmasked),
+    people_hooks.suggest_start_page.bind(begins_at),
+    oversight_hooks.finding_raised.bind(follow_up_actions.belongs),
 )

@@ -22,8 +22,8 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
 from micro_projects.supervision.evaluations import notifications, queries, rules
 from micro_projects.supervision.evaluations.models import EvaluationAsked, EvaluationDraw
 from micro_projects.supervision.evaluations.rules import Tally
@@ -201,7 +201,7 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
         by, "E5", project.subject, [project.ref], result(project, made), now, facts=facts
     )
     if made.solved is False:
-        calls.emit("project_unsolved", "project", project, by, now)
+        evaluation_hooks.project_judged_unsolved.emit(project, by, now)
 
 
 def _keep(made: Evaluation, drawn: Tally, own: Tally, share: int, least: int) -> None:

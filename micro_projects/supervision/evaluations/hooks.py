@@ -9,11 +9,14 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists
 
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.supervision.evaluations import actions, rate_queries, rules
 from micro_projects.supervision.evaluations.desk import desk
+from micro_projects.web import hookspecs as web_hooks
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
@@ -33,12 +36,10 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
     return [(_("居民评价：怎样问的，结果怎样"), url_for("evaluations.evaluation", code=project.code))]
 
 
-ANSWERS = {
-    ("lot_wanted", rules.PURPOSE): lot_wanted,
-    ("firm_solved", "contractor"): rate_queries.of_firm,
-    ("desk", "evaluations"): desk,
-}
-LISTENS = (
-    ("lot_drawn", rules.PURPOSE, drawn),
-    ("project_links", "project", project_links),
+BINDINGS = (
+    disclosure_hooks.select_lot_needed.bind(rules.PURPOSE, lot_wanted),
+    project_hooks.count_contractor_evaluations.bind(rate_queries.of_firm),
+    web_hooks.list_desk_items.bind("evaluations", desk),
+    disclosure_hooks.lot_drawn.bind(rules.PURPOSE, drawn),
+    project_hooks.collect_project_links.bind(project_links),
 )

@@ -7,14 +7,18 @@ from datetime import datetime
 from flask import url_for
 from flask_babel import gettext as _
 
+from micro_projects.disclosure import hookspecs as disclosure_hooks
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.project import closing
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Subject
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.supervision.evaluations import queries as evaluations
 from micro_projects.supervision.library import actions
 from micro_projects.supervision.library.desk import desk
 from micro_projects.supervision.library.guiding import price_guidance
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import Sentence
 
 
@@ -35,11 +39,9 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
     return [(_("在资料库里：单价、经验、参照提案"), url_for("library.past", code=project.code))]
 
 
-ANSWERS = {
-    ("price_guidance", "proposal"): price_guidance,
-    ("desk", "library"): desk,
-}
-LISTENS = (
-    ("disclosed", "project", disclosed),
-    ("project_links", "project", project_links),
+BINDINGS = (
+    proposal_hooks.render_price_guidance.bind(price_guidance),
+    web_hooks.list_desk_items.bind("library", desk),
+    disclosure_hooks.entry_disclosed.bind("project", disclosed),
+    project_hooks.collect_project_links.bind(project_links),
 )

@@ -12,9 +12,12 @@ from markupsafe import Markup
 from sqlalchemy import ColumnElement, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Lot
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.ending.retention_queries import Defect
+from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import MACHINE as PROJECT
@@ -31,6 +34,8 @@ from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
+from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.context import now
 from micro_projects.web.formatting import last_minute
 
@@ -167,22 +172,20 @@ def lot_wanted() -> ColumnElement[bool]:
     return exists().where(Project.id == Lot.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
 
 
-ANSWERS = {
-    ("lot_wanted", queries.PURPOSE): lot_wanted,
-    ("supervisors", "project"): supervisors,
-    ("supervised_by", "project"): queries.supervised_by,
-    ("describe", "finding"): describe,
-    ("finding_count", "project"): finding_queries.count_about,
-    ("desk", "oversight"): desk,
-}
-LISTENS = (
-    ("marks_denied", "round", marks_denied),
-    ("project_funded", "project", funded),
-    ("lot_drawn", queries.PURPOSE, drawn),
-    ("supervisor_silent", "project", silent),
-    ("payment_holds", "project", payment_holds),
-    ("payment_parts", "payment", payment_part),
-    ("open_findings", "project", open_findings),
-    ("project_defects", "project", project_defects),
-    ("project_findings", "project", project_findings),
+BINDINGS = (
+    disclosure_hooks.select_lot_needed.bind(queries.PURPOSE, lot_wanted),
+    project_hooks.find_project_supervisors.bind(supervisors),
+    project_hooks.find_supervised_projects.bind(queries.supervised_by),
+    letter_hooks.describe_subjects.bind("finding", describe),
+    project_hooks.select_defect_count.bind(finding_queries.count_about),
+    web_hooks.list_desk_items.bind("oversight", desk),
+    voting_hooks.vote_denied.bind(marks_denied),
+    project_hooks.project_funded.bind(funded),
+    disclosure_hooks.lot_drawn.bind(queries.PURPOSE, drawn),
+    project_hooks.supervisor_overdue.bind(silent),
+    project_hooks.collect_payment_holds.bind(payment_holds),
+    project_hooks.render_payment_sections.bind(payment_part),
+    project_hooks.collect_open_findings.bind(open_findings),
+    project_hooks.collect_project_defects.bind(project_defects),
+    project_hooks.collect_project_findings.bind(project_findings),
 )

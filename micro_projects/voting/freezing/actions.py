@@ -23,11 +23,11 @@ from micro_projects.disclosure.log.disclosing import disclose, disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_all, take_each
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_of, frozen
 from micro_projects.voting.freezing.queries import Candidate
@@ -176,7 +176,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
         roll=round_.roll_size,
         hash=round_.frozen_hash.hex(),
     )
-    calls.emit("round_frozen", "round", round_, by, now)
+    voting_hooks.round_frozen.emit(round_, by, now)
     with batch_notifications():
         notifications.on_ballot(ready, round_, now)
     disclose(

@@ -12,9 +12,9 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack_rules import fits
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.rounds import rules
 from micro_projects.voting.rounds.models import RoundProject
 
@@ -63,8 +63,8 @@ def frozen(
 
 def budget_of(cycle: Cycle) -> Money:
     """All that the pool holds: what came in since the year began, too. Without a ledger what the pack says."""
-    if calls.knows("pool_available", "cycle"):
-        available: Money = calls("pool_available", "cycle", cycle.id)
+    if voting_hooks.get_round_budget.is_implemented():
+        available: Money = voting_hooks.get_round_budget(cycle.id)
         return available
     return cycle.pack.round_budget()
 
@@ -86,8 +86,8 @@ def _allowance(cycle: Cycle, budget: Money) -> int:
 
 def _urgent_reserve(cycle: Cycle) -> Money:
     """What the last project may take beyond the budget: no more than this."""
-    if calls.knows("overshoot_available", "cycle"):
-        available: Money = calls("overshoot_available", "cycle", cycle.id)
+    if voting_hooks.get_allowed_overshoot.is_implemented():
+        available: Money = voting_hooks.get_allowed_overshoot(cycle.id)
         return available
     return cycle.pack.share(cycle.pack.urgent_reserve, Money(cycle.pack.pool))
 

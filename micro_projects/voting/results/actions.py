@@ -18,13 +18,13 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.objections.queries import upheld_answer
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_each
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.freezing.queries import in_standing_round, lacks_money, never_rewritten, roll_until
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
@@ -97,7 +97,7 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
 def _adopted(by: Actor, round_: Round, words: str, now: datetime) -> None:
     winners, spent = _outcome(round_)
     disclose_step(round_, "round.adopted", words, now, winners=winners, spent=spent)
-    calls.emit("result_adopted", "round", round_, by, now)
+    voting_hooks.result_adopted.emit(round_, by, now)
 
 
 def _outcome(round_: Round) -> tuple[int, Money]:
@@ -186,7 +186,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     few = few_voted(round_)
     if few and lacks_roots(round_):
         fix_roots(round_)
-    calls.emit("round_voiding", "round", round_, by, now)
+    voting_hooks.round_voiding.emit(round_, by, now)
     journal.apply_transition(round_, MACHINE, "void", by=by, at=now, ground=ground)
     round_.void_ground = ground
     if few:
@@ -203,7 +203,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     disclose_about(round_, "round.voided", told, at=now, facts=facts)
     if faulty:
         disclose_not_voted_again(faulty, now)
-    calls.emit("round_voided", "round", round_, by, now)
+    voting_hooks.round_voided.emit(round_, by, now)
 
 
 def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:

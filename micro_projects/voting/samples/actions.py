@@ -19,8 +19,8 @@ from micro_projects.disclosure.log.models import Lot
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.rounds import households, queries
 from micro_projects.voting.rounds.actions import disclose_step
 from micro_projects.voting.rounds.models import Round
@@ -153,7 +153,7 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     reported, denied = (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
     if figures["denied"]:
         filled = denied % {"round": round_.code, "number": number, "denied": figures["denied"]}
-        calls.emit("marks_denied", "round", round_.subject, filled, by, now)
+        voting_hooks.vote_denied.emit(round_.subject, filled, by, now)
     lot = db.session.get_one(Lot, sample.lot_id)
     disclose_step(
         round_,

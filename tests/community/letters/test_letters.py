@@ -7,11 +7,12 @@ import pytest
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions, hooks, queries
 from micro_projects.community.letters.models import Letter
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.kernel.subject import Subject
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
@@ -137,19 +138,18 @@ def test_followers_hear_what_is_disclosed_until_they_stop(client, founded, clock
     assert client.post("/follow/project/FT-LH-2026-007", data=place).status_code == 303
     client.post("/follow/project/FT-LH-2026-007", data=place)
     tell = (
-        "disclosed",
         "project",
         subject,
         "project.progress",
         build_message(TEXT, until=clock.now(), code="X", money=Money(1)),
     )
     with begin_write() as now:
-        calls.emit(*tell, now)
+        disclosure_hooks.entry_disclosed.emit(*tell, now)
     assert unread(founded, clock) == 1
     assert "因为您关注了FT-LH-2026-007" in client.get("/letters").get_data(as_text=True)
     client.post("/unfollow/project/FT-LH-2026-007", data=place)
     with begin_write() as now:
-        calls.emit(*tell, now)
+        disclosure_hooks.entry_disclosed.emit(*tell, now)
         actions.let_follow([founded.actor("resident01", now).id], subject, now)
     assert queries.followers(subject.id) == set()
     assert unread(founded, clock) == 1
@@ -160,7 +160,7 @@ def test_a_notice_reaches_followers_once(founded, clock, subject):
     with begin_write() as now:
         actions.let_follow([person, None], subject, now)
         notice = type("N", (), {"code": "FT-LH-2026-007-E1", "kind": "E1"})
-        calls.emit("disclosed", "project", subject, "notice.E1", build_message("x"), now)
+        disclosure_hooks.entry_disclosed.emit("project", subject, "notice.E1", build_message("x"), now)
         hooks.on_notice(notice, [subject], now)
     assert queries.unread(person) == 1
 
@@ -171,7 +171,7 @@ def test_the_author_is_not_told_twice(founded, clock, subject):
     with begin_write() as now:
         actions.let_follow([author, other], subject, now)
         proposal = type("P", (), {"ref": subject, "title": "路灯", "author_id": author, "state": "advanced"})
-        calls.emit("proposal_moved", "proposal", proposal, "advance", now)
+        proposal_hooks.proposal_transitioned.emit(proposal, "advance", now)
     assert (queries.unread(author), queries.unread(other)) == (0, 1)
 
 

@@ -7,7 +7,7 @@ import pytest
 from makers import counter
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.sign_in.sessions import SignedIn
-from micro_projects.kernel.hooks import calls
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags import unmask_actions
 from micro_projects.supervision.audits.rules import NOT_INDEPENDENT
@@ -58,8 +58,8 @@ def test_nor_reads_hidden_words_there(visits, founded, clock):
     counter.give(visits, "finance", "auditor", "QH")
     visits.sends("auditor", "/audits/new", **AUDIT)
     path, now = founded.place().path, clock.now()
-    assert calls("audit_covers", "place", founded.actor("auditor", now), path, now)
-    assert not calls("audit_covers", "place", resting(visits, founded, "finance"), path, now)
+    assert conduct_hooks.check_audit_covers_place(founded.actor("auditor", now), path, now)
+    assert not conduct_hooks.check_audit_covers_place(resting(visits, founded, "finance"), path, now)
 
 
 def test_who_is_in_office_keeps_account_and_contacts(visits):

@@ -14,13 +14,13 @@ import sqlalchemy as sa
 from makers.pressing import Person
 from makers.proposals import Story
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import Contribution, WordsReview
 from micro_projects.deliberation.discussion import council_actions
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
@@ -166,7 +166,9 @@ def test_hidden_words_are_nowhere_for_strangers(story: Story, client: Client) ->
     for login in ("resident08", "worker1", "moderator", "admin"):
         sign_in(client, login)
         assert "他家电话" not in client.get(f"{here}/discussion").text
-    assert calls("said", "comment", [words.said_id])[words.said_id].text == BAD  # hiding deletes nothing
+    assert (
+        conduct_hooks.get_contributions("comment", [words.said_id])[words.said_id].text == BAD
+    )  # hiding deletes nothing
 
 
 def test_the_public_count(story: Story, client: Client) -> None:

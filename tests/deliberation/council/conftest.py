@@ -8,7 +8,6 @@ import pytest
 
 from makers.council import Council, Waiting
 from micro_projects.community.journal import actions as journal
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.transactions import begin_write
 from support.kept import kept
@@ -30,7 +29,7 @@ def council(inside: Flask, clock: ManualClock, founded: Founded) -> Council:
 def waiting(council: Council, monkeypatch: pytest.MonkeyPatch) -> Waiting:
     """A proposal that waits to be advanced."""
     subject = Subject("proposal", _subject(council.founded))
-    return Waiting(subject).answer(calls, "proposal.advance", monkeypatch)
+    return Waiting(subject).answer("proposal.advance", monkeypatch)
 
 
 @kept

@@ -25,7 +25,6 @@ from micro_projects.deliberation.council.seats import checks as seat_checks
 from micro_projects.deliberation.council.sessions import actions as session_actions
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
@@ -124,7 +123,7 @@ def test_it_decides_within_its_limits_and_reports(
     place = council.founded.place()
     set_up(council, waiting)
     waiting.amount = Money(60_000_00)
-    waiting.answer(calls, "project.vary", monkeypatch)
+    waiting.answer("project.vary", monkeypatch)
     waiting.due = True
     with refused("empty_agenda"):
         council.convene(committee=True)
@@ -178,7 +177,7 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
 ) -> None:
     place = council.founded.place()
     set_up(council, waiting)
-    waiting.answer(calls, "project.vary", monkeypatch)
+    waiting.answer("project.vary", monkeypatch)
     waiting.due = True
     council.convene(committee=True)
     council.open(7)
@@ -300,7 +299,7 @@ def test_its_pages_offer_only_what_was_left_to_it(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, free: bool
 ) -> None:
     set_up(council, waiting, may=("project.vary", *["free"] * free))
-    Waiting(waiting.subject).answer(calls, "project.vary", monkeypatch, alone=False)
+    Waiting(waiting.subject).answer("project.vary", monkeypatch, alone=False)
     council.convene(committee=True)
     waiting.due = True
     at, chair = f"/sessions/{council.code}", Person(council.app, "moderator")
@@ -350,7 +349,7 @@ def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(
 ) -> None:
     set_up(council, waiting)
     waiting.amount = Money(40_000_00)
-    waiting.answer(calls, "project.vary", monkeypatch)
+    waiting.answer("project.vary", monkeypatch)
     waiting.due = True
     client, place = council.app.test_client(), council.founded.place().code
     for n in range(50):

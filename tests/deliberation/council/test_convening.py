@@ -28,7 +28,6 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
@@ -277,7 +276,7 @@ def test_a_planned_pack_does_not_bind_the_session_that_votes_on_it(
 def test_why_something_is_left_out_can_be_withheld_alone(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waiting.answer(calls, "project.vary", monkeypatch)
+    waiting.answer("project.vary", monkeypatch)
     why = "老刘住院了，等他回来"
     council.convene("楼道", left_out={"project.vary:X-1": why})
     parts = db.session.scalars(select(ContentPart))

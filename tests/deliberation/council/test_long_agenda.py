@@ -9,6 +9,7 @@ from sqlalchemy import event, select
 
 from makers.conditions import opine
 from makers.council import Council
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.letters.models import Letter
 from micro_projects.deliberation.council.motions import vote_actions
@@ -160,7 +161,7 @@ def test_each_item_has_its_own_people_who_stand_aside(inside, clock, founded, mo
         founded.actor(f"council{n:02d}", clock.now()).id for n in (1, 5, 6)
     )  # 5 and 6: one household
     parties = {1: {one}, 2: {five}, 3: set(), 4: {five, six}}
-    beside(monkeypatch, {("interested", "thing"): parties.get})
+    beside(monkeypatch, journal_hooks.find_interested_people.bind("thing", parties.get))
     every = [finding.Asked("thing", key, founded.community, 50) for key in parties]
     assert finding.grounds_of(every, {one, five, six}, clock.now().date()) == [
         {one: "interested"},

@@ -12,7 +12,6 @@ from makers.objecting import Objecting
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.discussion.texts import actions as text_actions
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Subject
@@ -95,9 +94,7 @@ def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Co
 def test_what_changed_while_with_the_sub_district_is_only_denied(
     story: Story, council: Council, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waits = Waiting(Subject("proposal", story.screened(False).id)).answer(
-        calls, "proposal.readmit", monkeypatch
-    )
+    waits = Waiting(Subject("proposal", story.screened(False).id)).answer("proposal.readmit", monkeypatch)
     council.convene()
     council.open(21)
     council.open_item(1)

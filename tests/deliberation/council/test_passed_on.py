@@ -21,7 +21,6 @@ from micro_projects.deliberation.council.committee import actions as committee_a
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 
@@ -73,7 +72,7 @@ def test_what_lies_with_the_sub_district_is_on_no_agenda_while_its_time_runs(
         asked = [item for item in desk.desk(council.moderator, council.now) if item.what == desk.CONVENE]
         return len(convening_actions.due_motions(council.founded.place().id, council.now)), len(asked)
 
-    waiting.answer(calls, "proposal.resolve", monkeypatch)
+    waiting.answer("proposal.resolve", monkeypatch)
     assert too_few(council) == "to_office"
     council.close()
     assert waits() == (0, 0)

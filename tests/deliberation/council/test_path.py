@@ -7,6 +7,7 @@ from makers.council import Council
 from makers.proposals import Story
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.sessions import queries
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
@@ -18,7 +19,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 @pytest.mark.each_database
 def test_from_call_to_minutes(council: Council, monkeypatch: pytest.MonkeyPatch) -> None:
     heard: list[object] = []
-    beside(monkeypatch, listens={("minutes_stood", "session"): lambda *a: heard.append(a)})
+    beside(monkeypatch, discussion_hooks.minutes_finalized.bind(lambda *a: heard.append(a)))
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.deliberating()
     with begin_write() as now:

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council import disclosures
 from micro_projects.deliberation.council.committee.rules import MAY
 from micro_projects.deliberation.council.sessions.rules import FREE
-from micro_projects.kernel.hooks import calls
 
 SCHEMAS = Path(__file__).parents[3] / "docs" / "schemas"
 
@@ -24,7 +24,7 @@ def purposes(schema: Any) -> Iterator[set[str]]:
 
 
 def test_every_purpose_fits_the_published_schemas(inside: Any) -> None:
-    every = {*calls.kinds("agenda_due"), FREE}
+    every = {*cycle_hooks.list_due_motions.kinds(), FREE}
     assert set(disclosures.CODES["purpose"]) == every
     allowed = [
         (path.stem, one)

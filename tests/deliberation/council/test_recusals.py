@@ -26,7 +26,6 @@ from micro_projects.deliberation.council.recusals.rules import At
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points.actions import set_point
 from micro_projects.proposals.points.rules import Where
@@ -182,7 +181,7 @@ def test_a_challenge_of_an_item_that_is_over_is_settled_by_the_clock(
 def test_nobody_is_challenged_over_a_result(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waiting.answer(calls, "result.adopt", monkeypatch)
+    waiting.answer("result.adopt", monkeypatch)
     waiting.interested = {council.member(1).id}
     council.convene()
     assert aside(council) == {}

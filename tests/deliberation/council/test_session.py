@@ -24,9 +24,9 @@ from micro_projects.deliberation.council.motions import vote_actions, vote_effec
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
 from micro_projects.deliberation.council.sessions import actions, queries
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
@@ -399,7 +399,7 @@ def test_too_few_left_a_proposal_goes_to_the_residents(council: Council, waiting
 def test_too_few_left_another_motion_goes_to_the_sub_district(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waiting.answer(calls, "project.vary", monkeypatch)
+    waiting.answer("project.vary", monkeypatch)
     council.convene()
     council.open(21)
     for n in range(1, 18):
@@ -438,7 +438,7 @@ def test_too_few_left_another_motion_goes_to_the_sub_district(
 def test_nobody_is_recused_from_adopting_a_result(
     council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waiting.answer(calls, "result.adopt", monkeypatch)
+    waiting.answer("result.adopt", monkeypatch)
     council.convene()
     council.open()
     with refused("nobody_recused"):
@@ -600,11 +600,15 @@ def test_an_objection_to_the_procedure_voids_the_session(council: Council, waiti
     council.vote(yes=range(1, 10))
     council.declare()
     with begin_write() as now:
-        void = calls("objection_upheld", "session", council.session.id, None, "fact", council.moderator, now)
+        void = disclosure_hooks.apply_upheld_objection(
+            "session", council.session.id, None, "fact", council.moderator, now
+        )
     assert void is None
     assert council.motion().state == "carried"
     with begin_write() as now:
-        calls("objection_upheld", "session", council.session.id, None, "procedure", council.moderator, now)
+        disclosure_hooks.apply_upheld_objection(
+            "session", council.session.id, None, "procedure", council.moderator, now
+        )
     assert council.motion().state == "voided"
 
 

@@ -11,14 +11,15 @@ import sqlalchemy as sa
 
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters.models import Letter
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion import actions, notifications, queries, rules
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.rules import Assessed
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
@@ -143,7 +144,7 @@ def test_a_merge_by_agreement_of_all(story: Story) -> None:
         text_actions.answer_merge(other, offer, second, True, now)
     assert (first.state, first.version, first.title) == ("deliberating", 2, JOINT.title)
     assert (second.state, second.merged_into_id) == ("merged", first.id)
-    assert calls("interested", "proposal", first.id) == {one.id, other.id}
+    assert journal_hooks.find_interested_people("proposal", first.id) == {one.id, other.id}
     refused("merge_closed", lambda now: text_actions.answer_merge(other, offer, second, False, now))
 
 
@@ -188,7 +189,9 @@ def test_a_merge_of_changed_texts_is_stale(story: Story) -> None:
 def test_what_the_council_may_do(story: Story, choice: str, state: str) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, choice, story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, choice, story.as_("moderator"), now
+        )
     assert proposal.state == state
 
 
@@ -199,9 +202,9 @@ def test_deferred_again_and_then_advanced(story: Story) -> None:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
     for _ in range(2):
         with begin_write() as now:
-            calls("motion_decided", "proposal.advance", proposal.id, "defer", moderator, now)
+            cycle_hooks.apply_motion_decision("proposal.advance", proposal.id, "defer", moderator, now)
     assert proposal.state == "deferred"
-    assert len(calls("agenda_due", "proposal.advance", proposal.place_id, story.now)) == 1
+    assert len(cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)) == 1
     story.advance(proposal)
     assert proposal.state == "advanced"
     assert proposals.first_notice(story.cycle_id, "D2") is not None

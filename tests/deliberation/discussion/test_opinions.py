@@ -18,6 +18,7 @@ from micro_projects.community.people.actions import give_role
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.compat.legacy import deliberation
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion import desk_queries
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -28,9 +29,9 @@ from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.pictures import picture
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.web.transactions import begin_write
@@ -113,14 +114,14 @@ def test_each_kind_by_its_rules(story: Story) -> None:
     with begin_write() as now:
         give(officer, proposal, Given("feasibility", False, "地下有管线。"), now)
     assert deliberation.may_advance(proposal)  # the council weighs that
-    due = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
+    due = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert "没有价格" in due[0].text.chinese()
     refused("not_feasible", lambda now: give(officer, proposal, conditions.priced(Money.yuan(1)), now))
     with begin_write() as now:
         conditions.opine(officer, proposal, Money.yuan(17_000), now)
         conditions.lawful(officer, proposal, now)
-    assert calls("price", "proposal", proposal.id) == Money.yuan(17_000)
-    assert calls("legality", "proposal", [proposal.id])[proposal.id].who == "莲花社区法律顾问"
+    assert proposal_hooks.get_estimated_price(proposal.id) == Money.yuan(17_000)
+    assert proposal_hooks.get_legality_opinions([proposal.id])[proposal.id].who == "莲花社区法律顾问"
     assert codes("proposal.opinion") == [proposal.code] * 4
 
 
@@ -180,7 +181,7 @@ def test_a_new_text_needs_all_three_anew(story: Story) -> None:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     assert opinion_queries.blocked(proposal) == "no_opinion"
     assert [one.lacking for one in opinion_queries.awaited()] == [("opinion", "legality")]
-    assert calls("price", "proposal", proposal.id) is None
+    assert proposal_hooks.get_estimated_price(proposal.id) is None
 
 
 def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: Story) -> None:
@@ -209,7 +210,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
     with begin_write() as now:
         quote(now)
     assert deliberation.may_advance(proposal)
-    assert calls("price", "proposal", proposal.id) == Money.yuan(17_000)
+    assert proposal_hooks.get_estimated_price(proposal.id) == Money.yuan(17_000)
     refused("opinion_there", quote)
     story.pass_days(3)
     assert codes("proposal.overdue") == [proposal.code] * 2  # said once
@@ -219,11 +220,13 @@ def test_a_price_above_the_cap_may_not_advance(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money(200_000_01), now)
-    assert calls("agenda_due", "proposal.advance", proposal.place_id, story.now) == []
+    assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now) == []
     moderator = story.as_("moderator")
     refused(
         "price_over_cap",
-        lambda now: calls("motion_decided", "proposal.advance", proposal.id, "carry", moderator, now),
+        lambda now: cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", moderator, now
+        ),
     )
 
 

@@ -6,8 +6,9 @@ import pytest
 
 from makers import conditions
 from makers.proposals import Story
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.pack import Pack
-from micro_projects.kernel.hooks import calls
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
@@ -23,19 +24,21 @@ def test_the_motion_to_advance_names_who_resolves(inside, clock, founded, resolv
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
-    (due,) = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
+    (due,) = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert due.text.chinese().endswith(f"价格¥17,500.00）{ending}")
 
 
 def test_from_opinion_to_notice(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        assert calls("agenda_due", "proposal.advance", proposal.place_id, now) == []
+        assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, now) == []
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
-    due = calls("agenda_due", "proposal.advance", proposal.place_id, story.now)
+    due = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert [one.subject for one in due] == [proposal.ref]
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", proposal.id, "carry", story.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "proposal.advance", proposal.id, "carry", story.as_("moderator"), now
+        )
     assert proposals.by_id(proposal.id).state == "advanced"
     motion = SimpleNamespace(
         purpose="proposal.advance",
@@ -47,9 +50,7 @@ def test_from_opinion_to_notice(story: Story) -> None:
         text="同意",
     )
     with begin_write() as now:
-        calls.emit(
-            "minutes_stood",
-            "session",
+        discussion_hooks.minutes_finalized.emit(
             SimpleNamespace(code="FT-LH-2026-S01"),
             [motion],
             story.as_("moderator"),

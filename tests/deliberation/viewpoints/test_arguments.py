@@ -14,14 +14,15 @@ from makers import conditions
 from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.deliberation.viewpoints import checks, rules
 from micro_projects.deliberation.viewpoints.arguments import actions as argument_actions
 from micro_projects.deliberation.viewpoints.arguments import queries as argument_queries
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
 from support.leafing import leafed
@@ -90,7 +91,7 @@ def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
         row = pick(story.as_("moderator"), p, comment, "against", "而且楼道窄，搬东西更难。", now)
     assert (row.author_id, row.picked_by) == (author.id, story.as_("moderator").id)
     assert argument_queries.pickable(p.id, None) == []
-    told = calls("said", "argument", [row.id])[row.id]
+    told = conduct_hooks.get_contributions("argument", [row.id])[row.id]
     assert told.author_id == author.id
 
 
@@ -160,7 +161,7 @@ def test_the_card_is_balanced_and_stands_in_d2(story: Story) -> None:
         argument_actions.write(story.as_("resident20"), p, "against", "反对0", now)
     sides = argument_queries.card(argument_queries.ranked([p.id]))
     assert [(s.code, len(s.shown), len(s.folded)) for s in sides] == [("for", 1, 4), ("against", 1, 0)]
-    facts = calls("disclosed_facts", "proposal", [p.id])[p.id]["card"]
+    facts = proposal_hooks.get_deliberation_facts([p.id])[p.id]["card"]
     assert (facts["more_for"], facts["more_against"]) == (4, 0)
     assert facts["reasons_against"][0] == {
         "text": "反对0",

@@ -14,6 +14,7 @@ from sqlalchemy.exc import DatabaseError, IntegrityError
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import RollEntry
 from micro_projects.compat.legacy import deliberation
+from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.viewpoints import (
     actions,
     checks,
@@ -34,7 +35,6 @@ from micro_projects.deliberation.viewpoints.models import (
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
@@ -172,7 +172,9 @@ def test_one_s_own_statements(talk: Talk) -> None:
             actions.say(me, talk.row, f"第{n}句", now)
     refused("enough_said", lambda now: actions.say(me, talk.row, "第四句", now))
     assert (
-        calls("said", "statement", [deliberation.statement(talk.row.id, 9).id]).popitem()[1].author_id
+        conduct_hooks.get_contributions("statement", [deliberation.statement(talk.row.id, 9).id])
+        .popitem()[1]
+        .author_id
         == me.id
     )
     talk.pass_time(days=11)

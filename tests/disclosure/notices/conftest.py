@@ -7,11 +7,14 @@ from datetime import datetime, timedelta
 import pytest
 from sqlalchemy import update
 
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.actions import new_subject
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.notices import actions
 from micro_projects.extensions import db
@@ -37,13 +40,19 @@ class Heard:
 @pytest.fixture
 def heard(app, monkeypatch):
     told = Heard()
-    answers = {
-        ("objection_upheld", KIND): lambda i, n, outcome, by, now: told.upheld.append((i, n.code, outcome)),
-        ("interested", KIND): lambda i: told.interested.get(i, set()),
-        ("describe", KIND): lambda ids: {i: Described(f"事项{i}", f"/t/{i}") for i in ids},
-    }
+    bindings = [
+        disclosure_hooks.apply_upheld_objection.bind(
+            KIND, lambda i, n, outcome, by, now: told.upheld.append((i, n.code, outcome))
+        ),
+        journal_hooks.find_interested_people.bind(KIND, lambda i: told.interested.get(i, set())),
+        letter_hooks.describe_subjects.bind(
+            KIND, lambda ids: {i: Described(f"事项{i}", f"/t/{i}") for i in ids}
+        ),
+    ]
     beside(
-        monkeypatch, answers, {("gate_opened", KIND): lambda i, kind, by, now: told.opened.append((i, kind))}
+        monkeypatch,
+        *bindings,
+        disclosure_hooks.notice_released.bind(KIND, lambda i, kind, by, now: told.opened.append((i, kind))),
     )
     return told
 

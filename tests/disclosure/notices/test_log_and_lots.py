@@ -13,6 +13,7 @@ from sqlalchemy.exc import DBAPIError
 
 from micro_projects.compat.legacy import disclosure
 from micro_projects.disclosure import checks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import disclosing, drawing, lots, population, queries
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.notices import lot_views, page_queries
@@ -231,7 +232,7 @@ def test_two_people_enter_the_same_number_each_for_themself(story, lot):
 @pytest.mark.each_database
 def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
     told = []
-    beside(monkeypatch, listens={("lot_drawn", "notice_test"): lambda *a: told.append(a)})
+    beside(monkeypatch, disclosure_hooks.lot_drawn.bind("notice_test", lambda *a: told.append(a)))
     story.do(lots.enter_number, "worker1", lot, "0305")
     story.do(lots.enter_number, "moderator", lot, "0305")
     said = {}

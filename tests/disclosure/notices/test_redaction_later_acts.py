@@ -13,13 +13,13 @@ from makers.council import Council
 from makers.projects import Works
 from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.requirements import actions as requirements
 from micro_projects.deliberation.discussion.texts import actions as texts
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.ending import replacement_actions, termination_actions
 from micro_projects.execution.project import queries as projects
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import risk_actions
 from micro_projects.web.transactions import begin_write
@@ -99,8 +99,8 @@ def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, 
     case = leaves(pages, WHY, [own])
     with begin_write() as now:
         if whole:
-            calls(
-                "motion_decided", "project.terminate", works.project.id, "carry", works.as_("moderator"), now
+            cycle_hooks.apply_motion_decision(
+                "project.terminate", works.project.id, "carry", works.as_("moderator"), now
             )
             termination_actions.terminate(officer, works.project, now)
         else:

@@ -29,8 +29,8 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions import actions as promises
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
@@ -280,7 +280,7 @@ def test_of_a_wish_in_whose_place_no_firm_is_offered_a_mark(inside, clock, found
     works = Works(inside, clock, founded).begin()
     proposal, wish = works.deliberating(), TEXT.wish[:6]
     with begin_write() as now:
-        calls.emit("proposal_approved", "proposal", proposal, works.as_("officer"), now)
+        proposal_hooks.proposal_approved.emit(proposal, works.as_("officer"), now)
     works.code, own = proposal.code, f"/projects/{proposal.code}"
     leaves(pages, wish, [f"/proposals/{proposal.code}/conditions/consent.pdf"], stays="号楼前空地")
     works.oversee()

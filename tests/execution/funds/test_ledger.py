@@ -18,11 +18,11 @@ from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.closing_queries import moved
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server import scheduler
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.plain_sql import sql
@@ -41,7 +41,7 @@ def frozen(works: Works) -> SimpleNamespace:
         subject = journal.new_subject("round", "R1", community.id, community.path, works.cycle_id)
         budget = works.cycle.pack.round_budget()
         round_ = SimpleNamespace(subject=subject, budget=budget, keepers=False, resolve_by="residents")
-        calls.emit("round_frozen", "round", round_, works.as_("moderator"), now)
+        voting_hooks.round_frozen.emit(round_, works.as_("moderator"), now)
     return round_
 
 
@@ -63,7 +63,7 @@ def test_a_frozen_round_reserves_its_whole_budget_and_a_void_gives_it_back(works
     assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
     assert queries.balance(works.cycle_id, "pool") == Money(0)
     with begin_write() as now:
-        calls.emit("round_voided", "round", round_, works.as_("moderator"), now)
+        voting_hooks.round_voided.emit(round_, works.as_("moderator"), now)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
     assert queries.balance(works.cycle_id, "pool") == Pack().round_budget()
 

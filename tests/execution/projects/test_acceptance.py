@@ -16,6 +16,7 @@ from makers.projects import SUPERVISOR, Works
 from micro_projects.community.files import actions as files
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions, review_queries
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution import desk_queries
@@ -29,7 +30,6 @@ from micro_projects.execution.acceptance.check_actions import Fault
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
@@ -204,7 +204,9 @@ def test_an_upheld_objection_brings_back_what_it_names(
     with begin_write() as now:
         found = notices.newest(works.project.id, "E3")
         assert found is not None
-        calls("objection_upheld", "project", works.project.id, found[0], outcome, works.as_("officer2"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "project", works.project.id, found[0], outcome, works.as_("officer2"), now
+        )
     assert works.project.state == state
     assert len(works.items("waiting", "failed")) == listed
     works.accepted()

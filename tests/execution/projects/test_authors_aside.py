@@ -12,6 +12,7 @@ from execution.projects.test_offered import buttons, holds, offered
 from makers.proposals import TEXT
 from makers.visits import Visits
 from makers.warranty import finished, firm, left_unmended
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.people import queries as people
@@ -26,7 +27,6 @@ from micro_projects.execution.procurement import award_actions, tie_queries
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.notifications import ALL_APART
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.i18n.messages import build_message
@@ -62,7 +62,7 @@ def test_they_are_neither_asked_nor_let_to_check_a_payment(works: Works, pages: 
 
 
 def test_the_authors_are_told_of_it_and_their_households_are_not(works: Works) -> None:
-    told = calls("interested", "project", merged_in(works.born(), COAUTHOR).project.id)
+    told = journal_hooks.find_interested_people("project", merged_in(works.born(), COAUTHOR).project.id)
     assert told == {works.as_(login).id for login in ("resident01", COAUTHOR)}
 
 

@@ -6,11 +6,11 @@ import pytest
 
 from makers.projects import SUPERVISOR, Works
 from micro_projects.cycles.models import Cycle
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.execution.milestones import actions as milestones
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.indicators.queries import of_years
 from micro_projects.neighbourhood.indicators.rules import Figures
 from micro_projects.proposals.proposal.models import Proposal
@@ -50,8 +50,8 @@ def test_a_project_whose_acceptance_fell_is_not_in_use(works: Works) -> None:
     with begin_write() as now:
         found = notices.newest(works.project.id, "E3")
         assert found is not None
-        calls(
-            "objection_upheld", "project", works.project.id, found[0], "substance", works.as_("officer2"), now
+        disclosure_hooks.apply_upheld_objection(
+            "project", works.project.id, found[0], "substance", works.as_("officer2"), now
         )
     assert not figures(works).days
 

@@ -10,13 +10,13 @@ from execution.projects.test_settlement import refused, settle, settling
 from makers import holidays
 from makers.projects import Works
 from makers.visits import Visits
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.execution.ending import replacement_actions, termination_actions
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import reply_actions
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
@@ -60,10 +60,10 @@ def test_the_council_waits_for_the_day_that_the_firm_gained(works: Works) -> Non
             works.as_("worker1"), works.project, "停工", "contractor", now
         )
     lose_the_last_day(works, made.hear_until)
-    assert calls("agenda_due", "project.terminate", works.founded.community, works.now) == []
+    assert cycle_hooks.list_due_motions("project.terminate", works.founded.community, works.now) == []
     with begin_write() as now:
         termination_actions.say_its_side(works.as_("contractor1"), works.project, "下周复工", now)
-    [due] = calls("agenda_due", "project.terminate", works.founded.community, works.now)
+    [due] = cycle_hooks.list_due_motions("project.terminate", works.founded.community, works.now)
     assert "说明见项目页" in due.text.chinese()
 
 

@@ -26,13 +26,13 @@ from sqlalchemy import text
 from makers import bank_acts
 from makers.money_acts import ACTS, payment
 from makers.projects import SUPERVISOR, Works
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.demo.founding import Founded
 from micro_projects.execution import checks as projects_checks
 from micro_projects.execution.funds import checks as funds_checks
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import TABLE
 from micro_projects.web.transactions import begin_write
@@ -244,10 +244,12 @@ class Purse(RuleBasedStateMachine):
 
     def votes(self, purpose: str, choice: str) -> None:
         """The council decides, if this is on its agenda."""
-        due = calls("agenda_due", purpose, self.works.founded.community, self.works.now)
+        due = cycle_hooks.list_due_motions(purpose, self.works.founded.community, self.works.now)
         if choice and any(one.subject.id == self.project for one in due):
             with begin_write() as now:
-                calls("motion_decided", purpose, self.project, choice, self.works.as_("moderator"), now)
+                cycle_hooks.apply_motion_decision(
+                    purpose, self.project, choice, self.works.as_("moderator"), now
+                )
 
     @rule(stands_still=st.booleans(), far=st.sampled_from((len(NEW_FIRM), len(NEW_FIRM), 3)))
     def another_firm_takes_over(self, stands_still: bool, far: int) -> None:

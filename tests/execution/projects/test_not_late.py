@@ -9,11 +9,11 @@ from execution.funds.test_freezes import frozen, thawed
 from execution.projects.test_advance_back import ended
 from execution.projects.test_offered import offered
 
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.execution.payments import actions as payment_actions
 from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.project import queries
 from micro_projects.execution.settlement import claims
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
@@ -42,7 +42,9 @@ def test_no_contract_is_signed_or_waited_for_while_an_end_is_proposed(
     assert waited(works, "contract").due_at is None
     works.pass_days(40)
     with begin_write() as now:
-        calls("motion_decided", "project.terminate", works.project.id, "lose", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.terminate", works.project.id, "lose", works.as_("moderator"), now
+        )
     wait = waited(works, "contract")
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
     assert offered(pages, "officer", "", "/contract")

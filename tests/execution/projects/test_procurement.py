@@ -12,6 +12,7 @@ import pytest
 import sqlalchemy as sa
 
 from makers.projects import Works, credit
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.execution import checks
 from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.firms import actions as firm_actions
@@ -26,7 +27,6 @@ from micro_projects.execution.procurement import rescope_actions as procurement_
 from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
@@ -307,7 +307,9 @@ def rescoped(works: Works, yuan: int, *, scope: bool) -> None:
         words = (Money.yuan(yuan), scope, "三张椅子加固地基")
         procurement_rescope_actions.rescope(works.as_("worker1"), works.project, *words, now)
     with begin_write() as now:
-        calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.vary", works.project.id, "carry", works.as_("moderator"), now
+        )
     with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     works.pass_days(14)

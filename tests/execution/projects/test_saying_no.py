@@ -9,9 +9,9 @@ import pytest
 from makers.pressing import Pressing, published
 from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.kernel.hooks import calls
 from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
@@ -23,7 +23,9 @@ WITH_PHONE = "请打13800138000"
 
 def council(works: Works, outcome: str) -> None:
     with begin_write() as now:
-        calls("motion_decided", "project.terminate", works.project.id, outcome, works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.terminate", works.project.id, outcome, works.as_("moderator"), now
+        )
 
 
 def test_a_request_goes_back_and_a_payment_said_to_be_back_stands(works: Works, client: Client) -> None:

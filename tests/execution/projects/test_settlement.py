@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from makers.projects import Works, credit
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.execution.contracts import pause_actions, variation_actions
 from micro_projects.execution.ending import retention_actions, termination_actions
 from micro_projects.execution.firms import actions as firm_actions
@@ -20,7 +21,6 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.rules import Delay, Showing
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as finding_actions
@@ -240,14 +240,16 @@ def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
     with begin_write() as now:
         proposes("contractor")(now)
     place = works.founded.community
-    assert calls("agenda_due", "project.terminate", place, works.now) == []
+    assert cycle_hooks.list_due_motions("project.terminate", place, works.now) == []
     with begin_write() as now:
         termination_actions.say_its_side(firm, works.project, "工人生病，下周复工", now)
     refused("firm_heard", lambda now: termination_actions.say_its_side(firm, works.project, "还有", now))
-    [due] = calls("agenda_due", "project.terminate", place, works.now)
+    [due] = cycle_hooks.list_due_motions("project.terminate", place, works.now)
     assert "责任在承接单位。承接单位的说明见项目页。" in due.text.chinese()
     with begin_write() as now:
-        calls("motion_decided", "project.terminate", works.project.id, "carry", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.terminate", works.project.id, "carry", works.as_("moderator"), now
+        )
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     ended = queries.termination(works.project.id)
@@ -268,7 +270,7 @@ def test_a_silent_firm_does_not_stop_the_council(works: Works) -> None:
             works.as_("worker1"), works.project, "失联", "contractor", now
         )
     works.pass_days(10)
-    assert len(calls("agenda_due", "project.terminate", works.founded.community, works.now)) == 1
+    assert len(cycle_hooks.list_due_motions("project.terminate", works.founded.community, works.now)) == 1
 
 
 # -- what the contractor does not mend --------------------------------------------------------------------

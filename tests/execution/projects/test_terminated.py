@@ -10,6 +10,8 @@ from sqlalchemy import select
 from makers.pressing import published
 from makers.project_pages import ProjectPages
 from makers.projects import Works
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.contracts.models import Variation
@@ -18,7 +20,6 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import queries, waiting
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 
@@ -37,7 +38,9 @@ def test_an_objection_to_the_award_promises_no_other(works: Works, pages: Projec
     newest = notices.newest(works.project.id, "E1")
     assert newest is not None
     with begin_write() as now:
-        calls("objection_upheld", "project", works.project.id, newest[0], outcome, works.as_("officer2"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "project", works.project.id, newest[0], outcome, works.as_("officer2"), now
+        )
     assert pages.waits() == []
     assert len(published("notice.E1")) == 1
     said = select(LogEntry.sentence).where(LogEntry.kind == "project.award_cancelled")
@@ -54,7 +57,7 @@ def test_an_open_variation_lapses_with_its_project(works: Works, pages: ProjectP
         pages.press("officer", "/variation")
     works.terminating()
     assert "确认变更" not in pages.press("officer", "/terminate")
-    assert not calls("agenda_due", "project.vary", works.founded.community, works.now)
+    assert not cycle_hooks.list_due_motions("project.vary", works.founded.community, works.now)
     pages.carried()  # it was being voted on
     works.pass_days(14)
     assert [one.state for one in queries.variations(works.project.id)] == ["lapsed"]

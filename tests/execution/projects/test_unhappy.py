@@ -12,7 +12,9 @@ import sqlalchemy as sa
 from sqlalchemy import select
 
 from makers.projects import SUPERVISOR, Works, credit
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution import desk_queries
@@ -30,10 +32,10 @@ from micro_projects.execution.project import asked_queries, queries
 from micro_projects.execution.project.models import Wait
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
+from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.transactions import begin_write
 from support.desks import desk_lines
 
@@ -65,7 +67,7 @@ def upheld(works: Works, kind: str, outcome: str) -> None:
         found = notices.newest(works.project.id, kind)
         assert found is not None
         by = works.as_("officer2")
-        calls("objection_upheld", "project", works.project.id, found[0], outcome, by, now)
+        disclosure_hooks.apply_upheld_objection("project", works.project.id, found[0], outcome, by, now)
 
 
 # -- X3 -----------------------------------------------------------------------------------------------
@@ -392,9 +394,9 @@ def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) 
     varied(works, 1_000)
     confirmed(works)
     varied(works, 601)
-    assert [d.code for d in calls("agenda_due", "project.vary", works.founded.community, works.now)] == [
-        works.code
-    ]
+    assert [
+        d.code for d in cycle_hooks.list_due_motions("project.vary", works.founded.community, works.now)
+    ] == [works.code]
     refused(
         "needs_council",
         lambda now: variation_actions.confirm_variation(works.as_("officer"), works.project, now),
@@ -405,7 +407,9 @@ def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) 
         lambda now: variation_actions.refuse_variation(works.as_("officer"), works.project, "不同意", now),
     )
     with begin_write() as now:
-        calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.vary", works.project.id, "carry", works.as_("moderator"), now
+        )
     confirmed(works)
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(17_000)
     works.pass_days(10)
@@ -416,10 +420,14 @@ def test_a_lost_motion_or_an_upheld_objection_ends_a_variation(works: Works) -> 
     works.to_execution()
     varied(works, 0, scope=True)
     with begin_write() as now:
-        calls("motion_decided", "project.vary", works.project.id, "lose", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.vary", works.project.id, "lose", works.as_("moderator"), now
+        )
     varied(works, 0, scope=True)
     with begin_write() as now:
-        calls("motion_decided", "project.vary", works.project.id, "carry", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.vary", works.project.id, "carry", works.as_("moderator"), now
+        )
     confirmed(works)
     upheld(works, "E6", "substance")
     assert [v.state for v in queries.variations(works.project.id)] == ["lost", "void"]
@@ -572,7 +580,7 @@ def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -
     account = client.get(f"/projects/{works.code}/account").get_data(as_text=True)
     assert "按核实的工作得¥4,200.00" in account  # 4,000 + 3,000 - 2,800
     assert ledger.balance(works.project.id, "contracted") == Money(0)
-    assert calls.emit("cycle_unfinished", "cycle", works.cycle_id)[-1] is True
+    assert cycle_hooks.check_cycle_unfinished.emit(works.cycle_id)[-1] is True
     with begin_write() as now:
         termination_actions.record_reclaim(works.as_("finance"), works.project, now)
     assert not asked_queries.is_unfinished(works.cycle_id)
@@ -604,7 +612,9 @@ def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:
         )
     works.pass_days(10)
     with begin_write() as now:
-        calls("motion_decided", "project.terminate", works.project.id, "lose", works.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision(
+            "project.terminate", works.project.id, "lose", works.as_("moderator"), now
+        )
     refused("no_motion", lambda now: termination_actions.terminate(works.as_("officer"), works.project, now))
     assert works.project.state == "executing"
 
@@ -629,9 +639,9 @@ def test_each_desk_shows_what_waits_for_it(works: Works) -> None:
     )
     assert "verify" in whats("worker1")
     assert whats("worker9") == set()
-    assert {item.endpoint for item in calls("desk", "projects", works.as_("worker1"), works.now)} == {
-        "projects.project"
-    }
+    assert {
+        item.endpoint for item in web_hooks.list_desk_items("projects", works.as_("worker1"), works.now)
+    } == {"projects.project"}
 
 
 def test_a_project_whose_money_is_all_paid_ends_without_any_going_back(works: Works) -> None:

@@ -12,6 +12,7 @@ from makers.objecting import Objecting, newest
 from makers.projects import credit
 from makers.visits import Visits
 from makers.warranty import firm, under_mending
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.objections.models import Objection
@@ -24,7 +25,6 @@ from micro_projects.execution.project import queries, waiting
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.kept import kept
@@ -208,7 +208,9 @@ def test_an_award_does_not_fall_from_under_its_contract(works: Works, pages: Pro
     works.pass_days(14)
     works.contracted().executing()
     with begin_write() as now:
-        calls("objection_upheld", "project", works.project.id, first, "substance", works.as_("officer2"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "project", works.project.id, first, "substance", works.as_("officer2"), now
+        )
     assert queries.award(works.project.id) is not None
     assert "award" not in pages.waits()
 

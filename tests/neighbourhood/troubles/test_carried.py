@@ -11,9 +11,9 @@ from makers.pictures import picture
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.journal.checks import transitions
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.points import actions as point_actions
@@ -36,7 +36,7 @@ def visits(here: Neighbourhood) -> Visits:
 def carried(here: Neighbourhood, old: Proposal) -> Visits:
     """Deferred, and brought into the next year by its author; everybody's browsers then."""
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision("proposal.advance", old.id, "defer", here.as_("moderator"), now)
     _open_next(here)
     later = Visits(here.app, here.clock)
     later.sends("resident01", f"/proposals/{old.code}/carry")
@@ -84,7 +84,7 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
     here.matter_code = here.read(matter).code
     old = here.deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision("proposal.advance", old.id, "defer", here.as_("moderator"), now)
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
     assert here.read(matter).state == "dispatched"
@@ -102,7 +102,7 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
 def test_the_year_it_left_does_not_count_it_as_one_that_came_to_nothing(here: Neighbourhood) -> None:
     old = here.begin().deliberating()
     with begin_write() as now:
-        calls("motion_decided", "proposal.advance", old.id, "defer", here.as_("moderator"), now)
+        cycle_hooks.apply_motion_decision("proposal.advance", old.id, "defer", here.as_("moderator"), now)
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
     _open_next(here)

@@ -14,13 +14,13 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
 from micro_projects.web.preview import SEEN
 from micro_projects.web.transactions import begin_write
 
@@ -49,7 +49,7 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     assert here.read(matter).state == "built"
     here.code = proposal.code
     with begin_write() as now:
-        calls.emit("project_unsolved", "project", here.project, CLOCK_ACTOR, now)
+        evaluation_hooks.project_judged_unsolved.emit(here.project, CLOCK_ACTOR, now)
     again = newest()
     for code in (matter.code, again.code):
         page = text(client.get(f"/matters/{code}"))

@@ -12,7 +12,9 @@ from makers.council import Council
 from makers.objecting import Objecting, newest
 from makers.troubles import Neighbourhood
 from micro_projects.community.letters.models import Letter
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.pack import Pack
+from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import handling
@@ -24,7 +26,6 @@ from micro_projects.execution.funds import queries as funds
 from micro_projects.execution.project import actions as project_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.proposals.proposal import urgent_actions
@@ -54,11 +55,11 @@ def ordered(here: Neighbourhood, client, **more: str) -> Matter:
 
 def ratify(here: Neighbourhood, matter: Matter, choice: str) -> str:
     assert matter.proposal_id is not None
-    (due,) = calls("agenda_due", "proposal.ratify", here.founded.community, here.now)
+    (due,) = cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now)
     assert due.subject.id == matter.proposal_id
     with begin_write() as now:
         moderator = here.as_("moderator")
-        calls("motion_decided", "proposal.ratify", matter.proposal_id, choice, moderator, now)
+        cycle_hooks.apply_motion_decision("proposal.ratify", matter.proposal_id, choice, moderator, now)
     return by_id(matter.proposal_id).state
 
 
@@ -116,7 +117,9 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
     first = "街道按应急立项，但有异议没有办结，暂时不能开工：街道最迟"
     assert first in client.get(f"/proposals/{proposal.code}").text
     with begin_write() as now:
-        calls("objection_upheld", "proposal", proposal.id, notice, "substance", here.as_("officer2"), now)
+        disclosure_hooks.apply_upheld_objection(
+            "proposal", proposal.id, notice, "substance", here.as_("officer2"), now
+        )
     assert by_code(proposal.code).state == "withdrawn"
     assert here.read(matter).state == "dispatched"
     page = client.get(f"/proposals/{proposal.code}").text
@@ -153,7 +156,7 @@ def test_the_council_is_asked_once_the_notice_is_over(here: Neighbourhood, clien
     _, proposal, visits = on_notice(here, client)
     at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), proposal.code))
     here.pass_days(8)
-    assert calls("agenda_due", "proposal.ratify", here.founded.community, here.now) == []
+    assert cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now) == []
     visits.sends("resident02", f"{at}/withdraw")
     here.pass_days(1)
     council = Council(here.app, here.clock, here.founded)
@@ -172,7 +175,7 @@ def test_the_council_is_not_asked_while_an_outage_has_yet_to_lengthen_the_notice
 ) -> None:
     _, proposal, _ = on_notice(here, client)
     outages.down(here.clock, newest(proposal, "E8").gate_unconfirmed_at, served=False)
-    assert calls("agenda_due", "proposal.ratify", here.founded.community, here.now) == []
+    assert cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now) == []
 
 
 def test_a_second_objection_is_upheld_as_the_first(here: Neighbourhood, client) -> None:

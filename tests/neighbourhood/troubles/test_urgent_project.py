@@ -14,10 +14,10 @@ from micro_projects.community.people.own_data import actions as own_data
 from micro_projects.execution.acceptance import rules as acceptance
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.hooks import calls
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.troubles import actions
 from micro_projects.proposals.similar.queries import similar
+from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
 from micro_projects.supervision.oversight.rules import CHECKS
 from micro_projects.web.transactions import begin_write
 
@@ -77,7 +77,7 @@ def test_judged_unsolved_it_is_asked_of_who_reported_it_and_not_of_its_worker(
     born, here: Neighbourhood
 ) -> None:
     with begin_write() as now:
-        calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
+        evaluation_hooks.project_judged_unsolved.emit(projects.project(CODE), CLOCK_ACTOR, now)
     again = here.answer(queries.matter(f"{CODE}-M1"), "worker1")
     assert here.says(again, solved=True).state == "solved"
 
@@ -126,14 +126,14 @@ def test_judged_unsolved_it_is_not_asked_of_who_closed_their_account(
     here.pass_days(8)
     with begin_write() as now:
         own_data.close_account(here.as_("resident05"), now)
-        calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
+        evaluation_hooks.project_judged_unsolved.emit(projects.project(CODE), CLOCK_ACTOR, now)
     assert queries.matter(f"{CODE}-M1").reporter_id == here.as_(asked).id
 
 
 @pytest.mark.each_database
 def test_judged_unsolved_it_does_not_tell_the_counter_who_reported_it(born, here: Neighbourhood) -> None:
     with begin_write() as now:
-        calls.emit("project_unsolved", "project", projects.project(CODE), CLOCK_ACTOR, now)
+        evaluation_hooks.project_judged_unsolved.emit(projects.project(CODE), CLOCK_ACTOR, now)
     entry = people.entry_of(born.reporter_id)
     assert f"{CODE}-M1" not in Visits(here.app, here.clock).sees("worker2", f"/c/FT-LH/counter/{entry.code}")
 

@@ -8,10 +8,10 @@ from supervision.oversight.test_findings import kinds
 from makers.oversight import Watched
 from makers.projects import tied
 from makers.visits import Visits
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.supervision.oversight import queries
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def test_a_finding_that_is_taken_back_holds_nothing_and_counts_against_nobody(works: Watched) -> None:
     at = f"/findings/{works.drawn().found().code}"
     visits, (first, second) = Visits(works.app, works.clock), works.seated()
-    defects = db.select(calls("finding_count", "project", Project.id)).where(Project.id == works.project.id)
+    defects = db.select(project_hooks.select_defect_count(Project.id)).where(Project.id == works.project.id)
     defects = defects.select_from(Project)
     stale = visits.opens(second, at)
     assert "下一笔付款已暂缓" in visits.presses(first, at, "/hold").text

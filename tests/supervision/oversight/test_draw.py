@@ -13,10 +13,10 @@ from makers.visits import Visits
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as notices
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.ending import termination_actions
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.models import Supervisor
@@ -50,7 +50,9 @@ def test_two_are_drawn_the_others_stand_by_and_anyone_can_redraw(works: Watched)
     works.drawn()
     assert len(works.seated()) == rules.SEATS
     assert len(works.standing_by()) == len(VOLUNTEERS) - rules.SEATS
-    assert calls("supervisors", "project", works.project.id) == {works.person(p) for p in works.seated()}
+    assert project_hooks.find_project_supervisors(works.project.id) == {
+        works.person(p) for p in works.seated()
+    }
     for login in works.seated():
         assert works.as_(login).holds(frozenset({"supervisor"}), works.project.path)
     lot = queries.lots(works.project.id)[0]
@@ -199,10 +201,10 @@ def test_silence_calls_the_next_but_never_leaves_nobody(works: Watched) -> None:
     works.drawn(VOLUNTEERS[:4])
     gone, next_two = works.seated(), works.standing_by()
     with begin_write() as now:
-        calls.emit("supervisor_silent", "project", works.project.id, "cosign", works.as_("worker1"), now)
+        project_hooks.supervisor_overdue.emit(works.project.id, "cosign", works.as_("worker1"), now)
     assert works.seated() == next_two
     with begin_write() as now:
-        calls.emit("supervisor_silent", "project", works.project.id, "cosign", works.as_("worker1"), now)
+        project_hooks.supervisor_overdue.emit(works.project.id, "cosign", works.as_("worker1"), now)
     assert works.seated() == next_two
     assert not set(gone) & set(works.seated())
 

@@ -10,6 +10,7 @@ from flask import url_for
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
@@ -21,7 +22,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -104,7 +104,7 @@ def activate(
                 by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin
             )
         url = url_for("people.account")
-        calls.emit("letter", "person", [slip.person_id], build_message(RENEWED), url, now, at_once=True)
+        people_hooks.notify_people.emit([slip.person_id], build_message(RENEWED), url, now, at_once=True)
         return account
     facts = {"origin": origin} if origin else {}
     journal.write_audit_entry(

@@ -7,6 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, select, update
 
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people import office_queries, queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation.models import Activation
@@ -21,7 +22,6 @@ from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.web.i18n.messages import build_message
 
 _AT_ONCE = 500
@@ -82,8 +82,8 @@ def _end_password(person_id: int, now: datetime) -> bool:
     if typed is None or _could_still(typed.person_id, typed.place_id, person_id, now):
         return False
     if not codes.logins([one.person_id for one in _administrators(person_id, now)]):
-        calls.emit(
-            "letter", "person", [person_id], build_message(CHANGE_PASSWORD), "/account", now, at_once=True
+        people_hooks.notify_people.emit(
+            [person_id], build_message(CHANGE_PASSWORD), "/account", now, at_once=True
         )
         return False
     account = db.session.get_one(Account, person_id)
@@ -113,14 +113,14 @@ def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
 
 def _ask_for_another(person_id: int, to_owner: str, to_helpers: str, now: datetime) -> None:
     """Its owner hears of it; where they have no other way in, so do the nearest administrators who can help."""
-    calls.emit("letter", "person", [person_id], build_message(to_owner), "/activate", now, at_once=True)
+    people_hooks.notify_people.emit([person_id], build_message(to_owner), "/activate", now, at_once=True)
     if codes.logins([person_id]):
         return
     able = _administrators(person_id, now)
     if nearest := max((one.path for one in able), key=len, default=""):
         told, place = [one.person_id for one in able if one.path == nearest], nearest.split("/")[-2]
-        calls.emit(
-            "letter", "person", told, build_message(to_helpers), f"/people/{place}/slips", now, at_once=True
+        people_hooks.notify_people.emit(
+            told, build_message(to_helpers), f"/people/{place}/slips", now, at_once=True
         )
 
 

@@ -4,25 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
 
 from sqlalchemy import update
 
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import actions, queries, rules
 from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.hookspecs import Outgoing
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
-
-
-class Outgoing(NamedTuple):
-    """A code in force and its plain text, which whoever conveys it keeps sealed until it is sent."""
-
-    activation: Activation
-    code: str
 
 
 def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool) -> int:
@@ -82,7 +75,7 @@ def _send(
     macs = {person_id: queries.mac(code) for person_id, code in drawn.items()}
     made = actions.let_serve(by, place.id, macs, now, channels=channels, life=life)
     leaving = [Outgoing(one, drawn[one.person_id]) for one in made]
-    calls("send_codes", "person", leaving, now, waited_for=waited_for)
+    people_hooks.send_activation_codes(leaving, now, waited_for=waited_for)
     return len(made)
 
 

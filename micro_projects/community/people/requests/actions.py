@@ -10,6 +10,7 @@ from datetime import datetime
 from flask import url_for
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import message_actions
@@ -25,7 +26,6 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -142,7 +142,7 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
         said = build_message(
             REFUSED, what=build_message(request_rules.KINDS[request.kind]), reason=reason.strip()
         )
-        calls.emit("letter", "person", [request.person_id], said, url_for("people.roll_check"), now)
+        people_hooks.notify_people.emit([request.person_id], said, url_for("people.roll_check"), now)
 
 
 def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
@@ -152,7 +152,7 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     _decide(by, request, "lapsed", None, now)
     if request.person_id:
         said = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
-        calls.emit("letter", "person", [request.person_id], said, "/roll", now)
+        people_hooks.notify_people.emit([request.person_id], said, "/roll", now)
 
 
 def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime) -> None:
@@ -182,7 +182,7 @@ def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code
     require_own_number(by, national_id)
     code = code or f"{secrets.randbelow(1_000_000):06d}"
     until = now + request_rules.PHONE_CODE_LIFE
-    calls("send_phone_code", "person", by.id, phone, code, until, now)
+    people_hooks.send_phone_code(by.id, phone, code, until, now)
     return code
 
 

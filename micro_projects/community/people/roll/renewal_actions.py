@@ -13,6 +13,7 @@ from sqlalchemy import Table, bindparam, delete, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, comparing, seen
@@ -24,7 +25,6 @@ from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -64,7 +64,7 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
     journal.write_audit_entry(by, "people.import_roll", None, now, place=place.id, **counts)
     db.session.flush()
     if ready.newcomers or gone:
-        calls.emit("roll_drawn_up", "place", place, len(ready.newcomers), now)
+        people_hooks.roll_created.emit(place, len(ready.newcomers), now)
 
 
 def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
@@ -155,7 +155,7 @@ def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[
 
 def _tell(person_ids: Sequence[int], now: datetime) -> None:
     if person_ids:
-        calls.emit("letter", "person", person_ids, build_message(CORRECTED), "/account/data", now)
+        people_hooks.notify_people.emit(person_ids, build_message(CORRECTED), "/account/data", now)
 
 
 def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> None:

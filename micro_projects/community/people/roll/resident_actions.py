@@ -9,6 +9,7 @@ from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions, queries, rules
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.alike import bare
@@ -18,7 +19,6 @@ from micro_projects.community.people.roll import clues, households, resident_rul
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import public_name
 from micro_projects.web.access import permit
@@ -114,7 +114,7 @@ def mend_resident(
     )
     db.session.flush()
     clues.put(clues.prepare([entry]))
-    calls.emit("resident_mended", "person", entry.person_id, now)
+    people_hooks.resident_corrected.emit(entry.person_id, now)
 
 
 def write_phone(person_id: int, phone: str, now: datetime) -> None:

@@ -10,6 +10,7 @@ from flask import current_app, redirect, render_template, request, session, url_
 from flask_login import current_user, login_user
 
 from micro_projects.community.people import actions, queries
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import SetUpTwoStep, SignInCode, StopTwoStep
 from micro_projects.community.people.models import Account
@@ -18,7 +19,6 @@ from micro_projects.community.people.sign_in import two_step_actions as steps
 from micro_projects.community.people.sign_in import two_step_rules as rules
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.hostnames import readable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
@@ -59,7 +59,7 @@ def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any
     signed_in = let_in(account, two_steps)
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
-    begins = next(filter(None, calls.emit("begins_at", "person", signed_in.actor)), url_for("front.desk"))
+    begins = next(filter(None, people_hooks.suggest_start_page.emit(signed_in.actor)), url_for("front.desk"))
     return redirect(same_site(next_page, begins), 303)
 
 

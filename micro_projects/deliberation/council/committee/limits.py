@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import date
 
 from micro_projects.community.places.models import Place
+from micro_projects.deliberation.council import hookspecs as council_hooks
 from micro_projects.deliberation.council.committee import queries as committee_queries
 from micro_projects.deliberation.council.committee import rules as committee_rules
 from micro_projects.deliberation.council.committee.models import StandingCommittee
@@ -13,7 +14,6 @@ from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.rules import FREE
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require, require_found
 
@@ -26,9 +26,11 @@ def meeting(place: Place, on: date) -> Committee:
 def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> list[bool]:
     """Of motions (purpose and subject) which lie within a committee's limits, their amounts included."""
     amounts: dict[tuple[str, int | None], Money] = {}
-    for purpose in sorted({purpose for purpose, _ in asked if calls.knows("motion_amounts", purpose)}):
+    for purpose in sorted(
+        {purpose for purpose, _ in asked if council_hooks.get_motion_amounts.is_implemented(purpose)}
+    ):
         ids = [subject_id for one, subject_id in asked if one == purpose and subject_id is not None]
-        moved = calls("motion_amounts", purpose, ids)
+        moved = council_hooks.get_motion_amounts(purpose, ids)
         amounts |= {(purpose, subject_id): amount for subject_id, amount in moved.items()}
     purposes, limit = committee.purposes, committee.row.amount_limit
     return [committee_rules.may_decide(purposes, limit, one[0], amounts.get(one)) for one in asked]

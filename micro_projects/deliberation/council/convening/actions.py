@@ -11,7 +11,9 @@ from sqlalchemy import select
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions as inbox
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
 from micro_projects.db import bulk
@@ -32,7 +34,6 @@ from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import days_ahead
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal import notifications as proposal_letters
@@ -62,8 +63,8 @@ def undecided(place_id: int, now: datetime) -> list[DueMotion]:
     """Everything that waits for the council, of every purpose that any package registered."""
     return [
         DueMotion(purpose, due)
-        for purpose in calls.kinds("agenda_due")
-        for due in calls("agenda_due", purpose, place_id, now)
+        for purpose in cycle_hooks.list_due_motions.kinds()
+        for due in cycle_hooks.list_due_motions(purpose, place_id, now)
     ]
 
 
@@ -248,9 +249,11 @@ def pass_on_to_appellants(
 def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
     found: dict[Subject, str] = {}
     for kind in sorted({d.due.subject.kind for d in due}):
-        if calls.knows("describe", kind):
+        if letter_hooks.describe_subjects.is_implemented(kind):
             ids = [d.due.subject.id for d in due if d.due.subject.kind == kind]
-            found |= {Subject(kind, id_): one.url for id_, one in calls("describe", kind, ids).items()}
+            found |= {
+                Subject(kind, id_): one.url for id_, one in letter_hooks.describe_subjects(kind, ids).items()
+            }
     return found
 
 

@@ -10,6 +10,7 @@ from sqlalchemy import select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.convening.actions import (
@@ -28,7 +29,6 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import ProposalVersion
 from micro_projects.web.access import permit
@@ -109,7 +109,7 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
 
 def _due_now(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
     return {
-        purpose: calls("agenda_due", purpose, place_id, now)
+        purpose: cycle_hooks.list_due_motions(purpose, place_id, now)
         for purpose in sorted(purposes)
-        if calls.knows("agenda_due", purpose)
+        if cycle_hooks.list_due_motions.is_implemented(purpose)
     }

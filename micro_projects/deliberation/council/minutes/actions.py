@@ -22,6 +22,7 @@ from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.sessions.wording import chinese, without_chair
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -30,7 +31,6 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import rounded_up
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
@@ -336,7 +336,7 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         f"/sessions/{session.code}/minutes",
         now,
     )
-    calls.emit("minutes_stood", "session", session, decided, by, now)
+    discussion_hooks.minutes_finalized.emit(session, decided, by, now)
 
 
 def _stood_motions(hall: halls.SessionState) -> list[StoodMotion]:

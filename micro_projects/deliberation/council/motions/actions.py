@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
@@ -23,7 +24,6 @@ from micro_projects.deliberation.council.sessions.wording import facts_of
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message, format_message
@@ -78,10 +78,10 @@ def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
     """Whether the item still waits for this motion, about the very text that was called."""
     if item.purpose == rules.FREE:
         return True
-    if calls.knows("agenda_due_of", item.purpose):
-        waiting = calls("agenda_due_of", item.purpose, place_id, now, item.subject_id)
+    if cycle_hooks.list_due_motions_for_subject.is_implemented(item.purpose):
+        waiting = cycle_hooks.list_due_motions_for_subject(item.purpose, place_id, now, item.subject_id)
     else:
-        waiting = calls("agenda_due", item.purpose, place_id, now)
+        waiting = cycle_hooks.list_due_motions(item.purpose, place_id, now)
     return is_among(item, waiting)
 
 

@@ -10,13 +10,13 @@ from sqlalchemy import ScalarSelect, case, select
 
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries as people
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council.motions.actions import is_among
 from micro_projects.deliberation.council.recusals.actions import interests_in_each
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.rules import REVIEWS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.web.formatting import ZONE
 
 EITHER = "either"
@@ -55,7 +55,7 @@ def _barred(by: Actor, waiting: Sequence[Waiting], now: datetime) -> dict[int, s
     officers = people.holders(session.path, now, ("officer",)) if any(own for *_, own in waiting) else ()
     others = {one.person_id for one in officers} - {by.id}
     interests = interests_in_each(session, items, {by.id, *others}, now.astimezone(ZONE).date())
-    due = cache(lambda purpose: calls("agenda_due", purpose, session.place_id, now))
+    due = cache(lambda purpose: cycle_hooks.list_due_motions(purpose, session.place_id, now))
     barred = {}
     for _, item, motion, own in waiting:
         interested = interests.get(item, {}).keys()

@@ -8,6 +8,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.convening.actions import APPEAL
 from micro_projects.deliberation.council.live.now import in_session
@@ -23,7 +24,6 @@ from micro_projects.deliberation.council.sessions.models import AgendaItem, Coun
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal import notifications
 from micro_projects.proposals.proposal.models import Proposal
@@ -71,7 +71,7 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
     journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=act)
     lapse(by, hall.pending(item), now)
     if to_residents:
-        calls("motion_decided", item.purpose, item.subject_id, "to_residents", by, now)
+        cycle_hooks.apply_motion_decision(item.purpose, item.subject_id, "to_residents", by, now)
     elif item.purpose == APPEAL:
         appealed = db.session.get_one(Proposal, item.subject_id)
         notifications.send([appealed.author_id], notifications.APPEAL_PASSED_ON, appealed, now, until=until)
@@ -105,7 +105,7 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
     journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=said)
     lapse(by, hall.pending(item), now)
     if item.purpose != rules.FREE:
-        calls("motion_decided", item.purpose, item.subject_id, choice, by, now)
+        cycle_hooks.apply_motion_decision(item.purpose, item.subject_id, choice, by, now)
 
 
 def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) -> None:
@@ -162,7 +162,9 @@ def decide_in_office(
     text = build_message(GRANTED if grant else DENIED, **facts)
     _disclose(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
-        calls("motion_decided", item.purpose, item.subject_id, "carry" if grant else "lose", by, now)
+        cycle_hooks.apply_motion_decision(
+            item.purpose, item.subject_id, "carry" if grant else "lose", by, now
+        )
 
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:

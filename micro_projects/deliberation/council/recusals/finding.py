@@ -17,11 +17,12 @@ from micro_projects.community.journal import interested
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import PersonKey, RollEntry
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.council import hookspecs as council_hooks
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.rules import At, ground_of, is_near
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.subject import Subject
+from micro_projects.proposals import hookspecs as proposal_hooks
 
 Pair = tuple[int, int]
 
@@ -52,7 +53,7 @@ def grounds_of(every: Sequence[Asked], members: Collection[int], on: date) -> li
             "author": parties,
             "household": _beside(parties, housemates),
             "kin": _beside(parties, kin),
-            "firm": _working_for(place_id, _told("firms", asked), on),
+            "firm": _working_for(place_id, _list_firms(asked), on),
             "property": _living_near(asked, homes),
         }
         first: dict[int, str] = {}
@@ -73,13 +74,21 @@ def _beside(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
     return {other for one, other in pairs if one in parties and other not in parties}
 
 
-def _told(name: str, asked: Asked) -> set[Any]:
-    return set(calls(name, asked.kind, asked.id)) if calls.knows(name, asked.kind) else set()
+def _list_firms(asked: Asked) -> set[str]:
+    return (
+        set(council_hooks.list_involved_firms(asked.kind, asked.id))
+        if council_hooks.list_involved_firms.is_implemented(asked.kind)
+        else set()
+    )
 
 
 def site(kind: str, subject_id: int) -> At | None:
     """Where a subject lies on the map, if anybody said so."""
-    told = calls("site", kind, subject_id) if calls.knows("site", kind) else None
+    told = (
+        proposal_hooks.get_location(kind, subject_id)
+        if proposal_hooks.get_location.is_implemented(kind)
+        else None
+    )
     return At(*told) if told else None
 
 

@@ -10,6 +10,7 @@ from datetime import date, datetime, timedelta
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people import queries as people_queries
 from micro_projects.community.people.rules import TERM_OF_NO_DAY
 from micro_projects.community.places.models import Place
@@ -23,7 +24,6 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -127,14 +127,14 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
         require(on >= first, seat_rules.LEFT_BEFORE_SESSION, session=last.code)
     holding.until_on = on
     journal.write_audit_entry(by, "council.end_member", None, now, person=person_id, place=place.id, why=why)
-    calls.emit("role_ended", "person", holding, now)
+    people_hooks.role_ended.emit(holding, now)
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
         return  # a role given before seats were kept: the role's own disclosure says it
     again, row.left_why = bool(row.left_why), row.left_why or why  # the row keeps the first reason
     for renewal in seat_queries.renewals(row.seat_id, person_id, on):
         renewal.until_on = renewal.from_on
-        calls.emit("role_ended", "person", renewal, now)
+        people_hooks.role_ended.emit(renewal, now)
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     name = people_queries.names([person_id])[person_id]

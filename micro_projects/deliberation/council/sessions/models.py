@@ -127,7 +127,7 @@ class AgendaItem(HasState, Base):
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"))
     number: Mapped[int]
     purpose: Mapped[str]
-    """What the motion is for: a purpose of docs/calls.md, or ``free``."""
+    """What the motion is for: a kind of the hook `list_due_motions`, or ``free``."""
     subject_kind: Mapped[str | None]
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True)
     subject_code: Mapped[str]

@@ -9,6 +9,7 @@ from typing import Any
 from flask import render_template, request, url_for
 from flask_babel import gettext as _
 
+from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.deliberation.discussion import rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments import actions, queries
@@ -26,7 +27,6 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.deliberation.discussion.questions import rules as question_rules
 from micro_projects.deliberation.discussion.questions.actions import may_answer
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.word_diff import changes
 from micro_projects.proposals.proposal import page_queries as proposal_pages
@@ -140,7 +140,7 @@ def _around(
     every = [one.comment.id for row in rows for one in (row, *row.replies)]
     return {
         "photos": photos.beside(every, asked),
-        "on_card": calls("on_card", "comment", mine) if mine else set(),
+        "on_card": discussion_hooks.find_comments_on_card(mine) if mine else set(),
         "card_line": own_rules.CARD_LINE,
         "sheet": sheet,
         "p": p,

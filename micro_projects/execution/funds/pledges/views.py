@@ -10,13 +10,14 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.answering import answer
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import AgreePledge, Because, RecordContribution
 from micro_projects.execution.funds.pledges import actions, queries
 from micro_projects.execution.funds.pledges.rules import PARTIES
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -31,7 +32,7 @@ def sources(code: str) -> Any:
     project = queries.project(code)
     balances, pledged, who = ledger.balances(project.id), queries.of_project(project.id), get_actor_or_none()
     unsigned = balances.get("committed", ZERO) > ZERO
-    parts = calls.emit("refund_parts", "project", project, who)
+    parts = project_hooks.render_refund_statuses.emit(project, who)
     return render_template(
         "execution/funds/sources.html",
         project=project,
@@ -48,7 +49,7 @@ def sources(code: str) -> Any:
 
 
 def _title(project: SubjectRow) -> str:
-    return str(calls("describe", "project", [project.id])[project.id].title)
+    return str(letter_hooks.describe_subjects("project", [project.id])[project.id].title)
 
 
 def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime], Any], **words: Any) -> Any:

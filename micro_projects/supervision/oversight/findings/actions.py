@@ -18,9 +18,9 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
+from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.findings import handing_over, review_queries
 from micro_projects.supervision.oversight.findings import queries as finding_queries
@@ -109,7 +109,7 @@ def raise_finding(
     )
     words = build_message(RAISED[raised_as], about=about.code, finding=code, due=due)
     _disclose(finding, "finding.raised", words, now, text, severity=severity)
-    calls.emit("finding_raised", "finding", finding, by, now)
+    oversight_hooks.finding_raised.emit(finding, by, now)
     send_notification(
         _answerers(finding, now),
         build_message(notifications.RAISED, finding=code, due=due),

@@ -10,12 +10,13 @@ from flask import redirect, render_template, request, url_for
 
 from micro_projects.community.files.queries import by_ids
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as places
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Described
 from micro_projects.supervision.oversight import forms, queries, rules
+from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.findings import actions, review_queries
 from micro_projects.supervision.oversight.findings import queries as findings
@@ -210,7 +211,7 @@ def place(place: str) -> Any:
         place=where,
         page=paging.page(rows, lambda row: row[0].id),
         after=paging.after(),
-        unmasked=calls("unmasked", "place", where.path),
+        unmasked=oversight_hooks.count_unmaskings(where.path),
         now=now(),
         rules=rules,
         states=FINDING_STATES,
@@ -219,7 +220,7 @@ def place(place: str) -> Any:
 
 
 def _described(kind: str, subject_id: int, code: str) -> Described:
-    if not calls.knows("describe", kind):
+    if not letter_hooks.describe_subjects.is_implemented(kind):
         return Described(code, "")
-    found: Described = calls("describe", kind, [subject_id]).get(subject_id, Described(code, ""))
+    found: Described = letter_hooks.describe_subjects(kind, [subject_id]).get(subject_id, Described(code, ""))
     return found

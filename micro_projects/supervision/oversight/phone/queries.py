@@ -17,7 +17,7 @@ from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
-from micro_projects.kernel.hooks import calls
+from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.models import (
@@ -49,7 +49,7 @@ def address_of(key: str, person_id: int) -> str:
     if ended is not None:  # its number is the next firm's by now
         return f"/projects/{project}"
     if turn is not None:
-        return str(calls("turn_address", "matter", turn))
+        return str(oversight_hooks.get_service_request_url(turn))
     return f"/inspections/{visit}" if visit else f"/projects/{project}/milestones/{number}"
 
 

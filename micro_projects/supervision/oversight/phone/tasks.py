@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from datetime import datetime
-from typing import NamedTuple
 
 from flask import url_for
 from flask_babel import gettext as _
@@ -12,27 +10,13 @@ from flask_babel import gettext as _
 from micro_projects.execution.project.rules import REPORTED, WAITS
 from micro_projects.kernel.clock import midnight
 from micro_projects.supervision.oversight import rules
+from micro_projects.supervision.oversight.hookspecs import Task
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.supervision.oversight.phone.queries import Own, Turn
 from micro_projects.web.formatting import ZONE
 
 SHORT = 30
 """Characters of a finding's words that a line has room for."""
-
-
-class Task(NamedTuple):
-    """One thing to do, with where, what to bring, until when."""
-
-    what: str
-    url: str
-    project: str
-    where: str
-    bring: str
-    due_at: datetime | None
-    must: bool
-    """Late is late; otherwise the date is only a good one."""
-    kept: bool
-    """The phone opens it without a connection."""
 
 
 def today(person_id: int, projects: Sequence[Own]) -> list[Task]:

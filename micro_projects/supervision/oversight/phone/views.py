@@ -14,9 +14,9 @@ from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import attach_project_file
 from micro_projects.execution.project.forms import Inspect
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
+from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.supervision.oversight.phone import tasks
@@ -49,7 +49,7 @@ SCRIPTS = (
 def tasks_page() -> Any:
     """What to do today, over all projects somebody supervises."""
     own, at = phone_queries.own(get_actor().id), now()
-    others = [one for told in calls.emit("phone_tasks", "person", get_actor(), at) for one in told]
+    others = [one for told in oversight_hooks.collect_phone_tasks.emit(get_actor(), at) for one in told]
     every = tasks.in_order([*tasks.today(get_actor().id, own), *others])
     return render_template(
         "supervision/oversight/tasks.html", own=own, tasks=every, round=bool(others), now=at, **phone()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters.actions import let_follow
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
@@ -13,7 +14,6 @@ from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.hooks import calls
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.page_queries import households
 from micro_projects.supervision.oversight import notifications, queries, rules
@@ -81,8 +81,8 @@ def interested(project: Project) -> set[int]:
     """Who has an interest in a project or in the proposal it came from."""
     found: set[int] = {project.author_id}
     for kind, subject_id in (("project", project.id), ("proposal", project.proposal_id)):
-        if calls.knows("interested", kind):
-            found |= calls("interested", kind, subject_id)
+        if journal_hooks.find_interested_people.is_implemented(kind):
+            found |= journal_hooks.find_interested_people(kind, subject_id)
     return found
 
 

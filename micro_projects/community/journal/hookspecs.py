@@ -1,0 +1,18 @@
+"""Declarations of the hooks and events for the journal."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from micro_projects.kernel.hooks import KindHook
+
+
+@KindHook
+def find_interested_people(subject_id: int, /) -> set[int]:
+    """Return the ids of people with a conflict of interest in a subject, such as its author or contractor."""
+
+
+@KindHook
+def find_interested_people_in_bulk(subject_ids: Sequence[int], /) -> dict[int, set[int]]:
+    """Optional: `find_interested_people` for many subjects in one SQL statement."""

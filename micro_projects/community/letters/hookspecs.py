@@ -1,0 +1,38 @@
+"""Declarations of the hooks and events for notifications."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
+
+from micro_projects.kernel.hooks import Hook, KindHook
+from micro_projects.kernel.subject import Described
+
+
+@KindHook
+def describe_subjects(subject_ids: Sequence[int], /) -> dict[int, Described]:
+    """Return the title and URL of each subject, in one SQL statement."""
+
+
+@Hook
+def select_logged_message(
+    subject_id: SQLColumnExpression[int],
+    at: SQLColumnExpression[datetime],
+    facts: SQLColumnExpression[str],
+    /,
+) -> list[ScalarSelect[str]]:
+    """Return subqueries for the message id and facts of the log entry that a notification refers to."""
+
+
+@Hook
+def select_message_withheld(
+    subject_id: SQLColumnExpression[int],
+    at: SQLColumnExpression[datetime],
+    msgid: SQLColumnExpression[str],
+    facts: SQLColumnExpression[str],
+    /,
+) -> ColumnElement[bool]:
+    """Return the SQL condition that a notification's message has been redacted in the log."""

@@ -1,0 +1,89 @@
+"""Declarations of the hooks and events for people and accounts."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import Select
+
+from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.models import RoleHolding
+from micro_projects.community.places.models import Place
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.hooks import Event, Hook
+from micro_projects.web.i18n.messages import Sentence
+
+
+class Outgoing(NamedTuple):
+    """A code in force and its plain text, which whoever conveys it keeps sealed until it is sent."""
+
+    activation: Activation
+    code: str
+
+
+@Hook
+def send_activation_codes(codes: Sequence[Outgoing], now: datetime, /, *, waited_for: bool) -> None:
+    """Send activation codes by message.
+
+    Unless the recipient is waiting for one, delivery avoids the night.
+    """
+
+
+@Hook
+def send_phone_code(person_id: int, phone: str, code: str, valid_until: datetime, now: datetime, /) -> None:
+    """Send the SMS code that confirms a new phone number."""
+
+
+@Event
+def notify_people(
+    person_ids: Iterable[int | None], message: Sentence, url: str, now: datetime, /, *, at_once: bool = False
+) -> None:
+    """Notify people of something that concerns their account."""
+
+
+@Event
+def roll_created(place: Place, added: int, now: datetime, /) -> None:
+    """A community's roll was drawn up, with `added` new residents."""
+
+
+@Event
+def role_granted(holding: RoleHolding, now: datetime, /) -> None:
+    """A person was given a role."""
+
+
+@Event
+def role_ended(holding: RoleHolding, now: datetime, /) -> None:
+    """A person's role was ended."""
+
+
+@Event
+def resident_corrected(person_id: int, now: datetime, /) -> None:
+    """A worker corrected a resident's entry on the roll."""
+
+
+@Event
+def password_reset(person_id: int, place: Place, now: datetime, /) -> None:
+    """A person's password was set by somebody else."""
+
+
+@Event
+def extend_sign_in_query(person_id: Any, /) -> Select[*tuple[Any, ...]]:
+    """Return rows to add to the UNION that loads the signed-in user. `person_id` is a bound parameter."""
+
+
+@Event
+def check_anonymous_activity(person_id: int, /) -> bool:
+    """Return whether a person did something that the journal does not attribute; if so, they cannot be merged."""
+
+
+@Event
+def suggest_start_page(actor: Actor, /) -> str:
+    """Return the URL to open after signing in, or an empty string for the default."""
+
+
+@Event
+def list_frozen_roll_entries(person_id: int, /) -> dict[str, tuple[int, int, bool, bool]]:
+    """Return, per unclosed round: the person's roll entry, the entry they vote under, if it is shared, if it voted."""

@@ -1,0 +1,74 @@
+"""Declarations of the hooks and events for budget cycles and council motions."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, SQLColumnExpression
+
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.hooks import Event, Hook, KindHook
+from micro_projects.web.i18n.messages import AgendaDue
+
+
+@KindHook
+def list_due_motions(place_id: int, now: datetime, /) -> list[AgendaDue]:
+    """Return what awaits a council motion. The kind is the motion's purpose, such as ``proposal.advance``."""
+
+
+@KindHook
+def list_due_motions_for_subject(place_id: int, now: datetime, subject_id: int, /) -> list[AgendaDue]:
+    """Optional: `list_due_motions` for a single subject, for purposes where many may be waiting."""
+
+
+@KindHook
+def apply_motion_decision(subject_id: int, choice: str, by: Actor, now: datetime, /) -> None:
+    """Carry out a decided motion.
+
+    `choice` is ``carry``, ``lose`` or specific to the purpose, such as ``defer``.
+    """
+
+
+@Hook
+def select_rule_pack_released() -> ColumnElement[bool]:
+    """Return the SQL condition on `Cycle` that the notice of its rule pack has been released."""
+
+
+@Event
+def cycle_opened(cycle: Cycle, by: Actor, now: datetime, /) -> None:
+    """A cycle was opened."""
+
+
+@Event
+def cycle_postponed(cycle: Cycle, days: int, now: datetime, /) -> None:
+    """A cycle's remaining phases were postponed."""
+
+
+@Event
+def cycle_ended(cycle: Cycle, by: Actor, now: datetime, /) -> None:
+    """A cycle was closed."""
+
+
+@Event
+def proposing_announced(cycle: Cycle, deadline: datetime, now: datetime, /) -> None:
+    """Residents were invited to propose, or reminded of the deadline."""
+
+
+@Event
+def wind_up_cycle(cycle: Cycle, by: Actor, now: datetime, /) -> bool:
+    """Close one batch of what ends with the cycle and return whether there was any.
+
+    Repeated until there is none.
+    """
+
+
+@Event
+def check_cycle_unfinished(cycle_id: int, /) -> bool:
+    """Return whether anything in the cycle is not final yet."""
+
+
+@Event
+def select_cycle_unfinished(cycle_id: SQLColumnExpression[int], /) -> ColumnElement[bool]:
+    """Return `check_cycle_unfinished` as an SQL condition, so that the scheduler needs only one statement."""

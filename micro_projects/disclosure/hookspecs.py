@@ -1,0 +1,97 @@
+"""Declarations of the hooks and events for the public log, notices and objections."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import ColumnElement, Select, SQLColumnExpression
+
+from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.hooks import Event, Hook, KindEvent, KindHook
+from micro_projects.kernel.subject import Subject
+from micro_projects.web.i18n.messages import Sentence
+
+
+@KindHook
+def select_has_interest(person_id: int, subject_id: SQLColumnExpression[int], /) -> ColumnElement[bool]:
+    """Return the SQL condition that a person or their household has a conflict of interest in a subject."""
+
+
+@KindHook
+def apply_upheld_objection(
+    subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime, /
+) -> None:
+    """Apply the consequence of an upheld objection. `outcome` is ``fact``, ``substance`` or ``procedure``."""
+
+
+@KindHook
+def apply_upheld_objection_in_bulk(
+    subject_ids: Sequence[int], notice: Notice, outcome: str, by: Actor, now: datetime, /
+) -> None:
+    """Optional: `apply_upheld_objection` for subjects that shared a notice and get one joint supplement."""
+
+
+@KindHook
+def select_lot_needed() -> ColumnElement[bool]:
+    """Optional: return the SQL condition on `Lot` that its draw is still needed.
+
+    The kind is the lot's purpose.
+    """
+
+
+@KindHook
+def find_merge_target(subject_id: int, /) -> Subject:
+    """Return the subject that this one was merged into, or else the subject itself."""
+
+
+@KindHook
+def check_waits_for_notice(subject_id: int, notice: Notice, /) -> bool:
+    """Return whether the subject's next step is waiting for this notice."""
+
+
+@Hook
+def get_proposal_titles(codes: Sequence[str], /) -> dict[str, str]:
+    """Return proposal titles by code."""
+
+
+@Hook
+def select_appealable_notices() -> Select[int]:
+    """Return a query for the ids of notices that block no step but whose appeal period can be extended."""
+
+
+@Hook
+def find_possible_appellants(notice: Notice, /) -> set[int]:
+    """Return the ids of people whose time to appeal ends with this notice."""
+
+
+@Hook
+def list_council_members(place_id: int, now: datetime | None = None, /) -> list[int]:
+    """Return the person ids of the council members in office."""
+
+
+@KindEvent
+def entry_disclosed(subject: Subject, disclosure_kind: str, message: Sentence, now: datetime, /) -> None:
+    """An entry about a subject was added to the public log."""
+
+
+@Event
+def redaction_changed(log_id: int, index: int, /) -> None:
+    """Parts of a log entry were redacted or made readable again."""
+
+
+@Event
+def notice_posted(notice: Notice, subjects: Sequence[Subject], now: datetime, /) -> None:
+    """A public notice was posted."""
+
+
+@KindEvent
+def notice_released(subject_id: int, notice_kind: str, by: Actor, now: datetime, /) -> None:
+    """A notice no longer blocks the subject's next step."""
+
+
+@KindEvent
+def lot_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime, /) -> None:
+    """A lot was drawn; the members are in the order drawn. The kind is the lot's purpose."""

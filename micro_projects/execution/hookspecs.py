@@ -1,0 +1,109 @@
+"""Declarations of the hooks and events for projects and payments."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from markupsafe import Markup
+from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project.models import Project
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.hooks import Event, Hook
+
+
+class Defect(NamedTuple):
+    """Something about a project that is not mended: it keeps the retention. Told by the packages it was reported in."""
+
+    id: int
+    """Of its subject."""
+    title: str
+    url: str
+    since: datetime | None
+    """When it became somebody's turn to mend it, the last time; None while it is nothing for the contractor to mend."""
+    mended: bool = False
+    """The contractor says so; whoever reported it has not answered yet."""
+    reported_at: datetime | None = None
+    """The first time, however often it was reopened."""
+
+
+@Hook
+def find_project_supervisors(project_id: int, /) -> set[int]:
+    """Return the person ids of a project's resident supervisors."""
+
+
+@Hook
+def find_supervised_projects(person_id: int, /) -> set[int]:
+    """Return the ids of the projects that a person supervises."""
+
+
+@Hook
+def select_defect_count(
+    project_id: SQLColumnExpression[int],
+    during: Callable[[SQLColumnExpression[datetime]], ColumnElement[bool]] | None = None,
+    /,
+) -> ScalarSelect[int]:
+    """Return a subquery that counts a project's defects, optionally only those whose date satisfies `during`."""
+
+
+@Hook
+def count_contractor_defects(contractor_id: int, /) -> tuple[int, int, int]:
+    """Return the counts of warranty defects for a contractor's record: reported, repaired in time, late."""
+
+
+@Hook
+def count_contractor_evaluations(contractor_id: int, /) -> tuple[int, int]:
+    """Return how many of a contractor's projects were evaluated, and judged solved.
+
+    Only external programs call this.
+    """
+
+
+@Event
+def project_funded(project: Project, by: Actor, now: datetime, /) -> None:
+    """A project was created and funded."""
+
+
+@Event
+def supervisor_overdue(project_id: int, awaited: str, by: Actor, now: datetime, /) -> None:
+    """A project's supervisors did not respond in time."""
+
+
+@Event
+def collect_project_links(project: Project, actor: Actor | None, /) -> list[tuple[str, str]]:
+    """Return the label and URL of pages about a project, without querying the database."""
+
+
+@Event
+def collect_project_findings(project_id: int, /) -> list[dict[str, Any]]:
+    """Return the findings to show on a project's page, as template values."""
+
+
+@Event
+def collect_open_findings(project_id: int, /) -> list[int]:
+    """Return the ids of unresolved findings and defects."""
+
+
+@Event
+def collect_project_defects(project_id: int, /) -> list[Defect]:
+    """Return the unrepaired defects that hold back the retention money."""
+
+
+@Event
+def collect_payment_holds(project_id: int, /) -> list[str]:
+    """Return the reasons why the project's payments are on hold."""
+
+
+@Event
+def render_payment_sections(project: Project, request: PaymentRequest, actor: Actor | None, /) -> Markup:
+    """Render a section of a payment's page, in at most one SQL statement."""
+
+
+@Event
+def render_refund_statuses(project: SubjectRow, actor: Actor | None, /) -> dict[int, Markup]:
+    """Render, per contribution id, whether its refund has left the bank."""

@@ -1,0 +1,162 @@
+"""Declarations of the hooks and events for proposals."""
+
+# mypy: disable-error-code="empty-body"
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any, Protocol
+
+from markupsafe import Markup
+from sqlalchemy import Select, SQLColumnExpression
+
+from micro_projects.disclosure.log.models import Notice
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.hooks import Event, Hook, KindHook
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.conditions.rules import Standing
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.web.i18n.messages import Sentence
+
+
+class HistoryEntry(Protocol):
+    """A dated entry in a proposal's timeline."""
+
+    @property
+    def at(self) -> datetime:
+        """When it happened."""
+
+    @property
+    def title(self) -> Sentence:
+        """What happened."""
+
+    @property
+    def url(self) -> str:
+        """Where to read more."""
+
+
+@KindHook
+def get_location(subject_id: int, /) -> tuple[int, int] | None:
+    """Return a subject's longitude and latitude in millionths of a degree, if known."""
+
+
+@Hook
+def check_council_vote_running(proposal_ids: Sequence[int], /) -> bool:
+    """Return whether the council is voting on any of these proposals, which forbids changing them."""
+
+
+@Hook
+def check_decided_by_office(proposal_id: int, now: datetime, /) -> bool:
+    """Return whether the sub-district office is deciding this proposal in the council's place."""
+
+
+@Hook
+def select_office_deadline(
+    purpose: str, proposal_id: int | SQLColumnExpression[int], /
+) -> Select[datetime | None]:
+    """Return a query for the sub-district office's deadline on a motion that was passed to it."""
+
+
+@Hook
+def check_minuted_in_other_cycle(proposal: Proposal, /) -> bool:
+    """Return whether the open session on a proposal belongs to another cycle, so its step is disclosed separately."""
+
+
+@Hook
+def get_estimated_price(proposal_id: int, /) -> Money | None:
+    """Return the price in the current cost opinion. Only external programs call this."""
+
+
+@Hook
+def get_legality_opinions(proposal_ids: Sequence[int], /) -> dict[int, Standing]:
+    """Return each proposal's newest legality opinion. Only external programs call this."""
+
+
+@Hook
+def select_legality_opinions(proposal_ids: Sequence[int], /) -> Select[*tuple[Any, ...]]:
+    """Return the newest legality opinions as a branch of the UNION that loads proposals' conditions."""
+
+
+@Hook
+def find_completed_hearing(proposal_id: int, since: datetime | None = None, /) -> str | None:
+    """Return the code of a hearing on the proposal at which somebody was heard and whose feedback is published."""
+
+
+@Hook
+def get_deliberation_facts(proposal_ids: Sequence[int], /) -> dict[int, dict[str, Any]]:
+    """Return the JSON facts that the deliberation notice (D2) publishes about each proposal."""
+
+
+@Hook
+def get_voted_text_hash(proposal_id: int, /) -> bytes | None:
+    """Return the hash of the proposal's text as it was frozen for the adopted round."""
+
+
+@Hook
+def get_voted_cost(proposal_id: int, /) -> Money | None:
+    """Return a funded proposal's cost in the adopted round. Only external programs call this."""
+
+
+@Hook
+def render_price_guidance(place_path: str, title: str, wish: str, kind: str, /) -> Markup:
+    """Render what similar past projects cost."""
+
+
+@Hook
+def get_urgent_budget(cycle_id: int, /) -> Money:
+    """Return the money left for urgent projects."""
+
+
+@Event
+def proposal_text_changed(proposal: Proposal, version: ProposalVersion, now: datetime, /) -> None:
+    """A new version of a proposal's text took effect."""
+
+
+@Event
+def proposal_transitioned(proposal: Proposal, action: str, now: datetime, /) -> None:
+    """A proposal changed state."""
+
+
+@Event
+def proposals_transitioned(proposals: Sequence[Proposal], action: str, by: Actor, now: datetime, /) -> None:
+    """Follows `proposal_transitioned`, once for all proposals that changed state together."""
+
+
+@Event
+def decisions_voided(proposals: Sequence[Proposal], by: Actor, now: datetime, /) -> None:
+    """An objection was upheld after the vote, and these proposals stay deferred."""
+
+
+@Event
+def proposals_disqualified(proposals: Sequence[Proposal], by: Actor, now: datetime, /) -> None:
+    """An objection of substance was upheld against proposals that are on the ballot."""
+
+
+@Event
+def result_objection_upheld(proposal_id: int, notice: Notice, by: Actor, now: datetime, /) -> None:
+    """A procedural objection to the result notice (D3) was upheld."""
+
+
+@Event
+def proposal_approved(proposal: Proposal, by: Actor, now: datetime, /) -> None:
+    """A proposal was approved for funding."""
+
+
+@Event
+def proposal_refused(proposal: Proposal, by: Actor, now: datetime, /) -> None:
+    """A proposal was finally refused."""
+
+
+@Event
+def render_proposal_sections(proposal: Proposal, actor: Actor | None, now: datetime, /) -> str:
+    """Render a section of the proposal's page, as `Markup`."""
+
+
+@Event
+def collect_proposal_history(proposal_id: int, /) -> dict[str, str] | Sequence[HistoryEntry] | None:
+    """Return a later stage of the proposal's timeline, or dated entries to add to it."""
+
+
+@Event
+def collect_proposal_costs(proposal_id: int, /) -> Money | None:
+    """Return the proposal's estimated price. Only external programs emit this."""

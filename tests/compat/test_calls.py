@@ -1,0 +1,108 @@
+"""The released API that names hooks by strings, alone and sharing registrations with the typed hooks."""
+
+import pytest
+
+from micro_projects.community.delivery import hookspecs as delivery_hooks
+from micro_projects.community.letters import hookspecs as letter_hooks
+from micro_projects.compat.legacy import hook_tables
+from micro_projects.compat.legacy.calls import Calls, calls
+from micro_projects.cycles import hooks
+from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.kernel.subject import Subject
+
+
+def test_the_answer_is_per_kind():
+    calls = Calls()
+    calls.answer("title", "proposal", lambda subject, *, short: f"P{subject.id}{short}")
+    calls.answer("title", "project", lambda subject, *, short: f"X{subject.id}{short}")
+    assert calls("title", "proposal", Subject("proposal", 7), short="!") == "P7!"
+    assert calls("title", "project", Subject("project", 8), short="?") == "X8?"
+    assert calls.knows("title", "project")
+    assert not calls.knows("title", "round")
+
+
+def test_nobody_answering_is_said():
+    with pytest.raises(LookupError, match="nobody answers title for round"):
+        Calls()("title", "round")
+
+
+def test_a_lookup_error_inside_an_answer_is_not_taken_for_no_answer():
+    calls = Calls()
+    calls.answer("title", "round", lambda: {}["missing"])
+    with pytest.raises(KeyError, match="missing"):
+        calls("title", "round")
+
+
+def test_registering_again_is_harmless_and_replacing_is_a_mistake():
+    calls = Calls()
+
+    def first():
+        return 1
+
+    calls.answer("size", "round", first)
+    calls.answer("size", "round", first)
+    with pytest.raises(ValueError, match="twice"):
+        calls.answer("size", "round", lambda: 2)
+    assert calls("size", "round") == 1
+
+
+def test_an_event_reaches_every_listener_once_lowest_room_first():
+    calls = Calls()
+    heard = []
+
+    def low(what):
+        heard.append(("low", what))
+        return 1
+
+    calls.listen("opened", "cycle", low)
+    calls.listen("opened", "cycle", lambda what: heard.append(("high", what)))
+    calls.listen("opened", "cycle", low)  # the application put together a second time
+    assert calls.emit("opened", "cycle", "C1") == [1, None]
+    assert heard == [("low", "C1"), ("high", "C1")]
+    assert calls.emit("opened", "round", "R1") == []
+
+
+def test_the_kinds_that_answer_are_listed_in_the_rooms_order():
+    calls = Calls()
+    for kind in ("proposal", "cycle"):
+        calls.answer("facts", kind, dict)
+    calls.answer("title", "matter", dict)
+    assert calls.kinds("facts") == ["proposal", "cycle"]
+
+
+def test_hooks_are_shared_in_both_directions(monkeypatch):
+    hook = letter_hooks.describe_subjects
+    monkeypatch.setattr(hook, "functions", {})
+    calls.answer("describe", "old", lambda ids: ("old", ids))
+    hook.bind("new", lambda ids: ("new", ids)).register()
+    assert hook("old", [1]) == ("old", [1])
+    assert calls("describe", "new", [2]) == ("new", [2])
+    assert calls.kinds("describe") == hook.kinds() == ["old", "new"]
+    with pytest.raises(ValueError, match="describe for new is answered twice"):
+        calls.answer("describe", "new", dict)
+    with pytest.raises(LookupError, match="nobody answers describe for round"):
+        calls("describe", "round", [])
+
+
+def test_events_are_shared_in_both_directions_for_their_own_kind(monkeypatch):
+    event = cycle_hooks.check_cycle_unfinished
+    monkeypatch.setattr(event, "functions", {})
+    event.bind(lambda cycle_id: cycle_id == 1).register()
+    calls.listen("cycle_unfinished", "cycle", lambda cycle_id: cycle_id == 2)
+    assert event.emit(2) == calls.tell("cycle_unfinished", "cycle", 2) == [False, True]
+    assert calls.emit("cycle_unfinished", "round", 2) == []
+
+
+def test_a_program_s_own_call_works_and_an_announcement_can_name_it(monkeypatch):
+    hook = delivery_hooks.find_excluded_recipients
+    monkeypatch.setattr(hook, "functions", {})
+    calls.answer("away", "trip", lambda subject_id, entries: entries[:1])
+    assert calls("away", "trip", 1, [7, 8]) == hook("trip.away", 1, [7, 8]) == [7]
+    assert calls.knows("away", "trip")
+    assert calls.kinds("away") == ["trip"]
+
+
+def test_the_former_tables_name_the_same_functions():
+    assert hook_tables.CYCLES_ANSWERS["describe", "cycle"] is hooks.describe
+    assert ("need_not_vote", "round") in hook_tables.VOTING_ANSWERS
+    assert ("lot_drawn", "tie") in [(name, kind) for name, kind, _ in hook_tables.VOTING_LISTENS]

@@ -1,0 +1,30 @@
+"""Every declared hook is documented and implemented, and docs/development/hooks.md quotes real code."""
+
+import re
+
+from micro_projects import registry
+from micro_projects.kernel.hooks import Declaration
+from support.code import ROOT
+
+
+def test_every_declaration_is_documented_and_implemented(app):
+    declared = [
+        one
+        for module in registry.modules("hookspecs")
+        for one in vars(module).values()
+        if isinstance(one, Declaration)
+    ]
+    assert {one.hook for module in registry.modules("hooks") for one in module.BINDINGS} <= set(declared)
+    assert len({one.name for one in declared}) == len(declared)
+    assert [one.name for one in declared if not one.__doc__] == []
+    assert {one.name for one in declared if not one.functions} == {"proposal_refused", "result_adopted"}
+
+
+def test_the_examples_in_the_guide_are_in_the_files_they_name():
+    guide = (ROOT / "docs/development/hooks.md").read_text(encoding="utf-8")
+    examples = re.findall(r"```python\n# (\S+)\n(.*?)```", guide, re.S)
+    assert len(examples) == guide.count("```python") > 0
+    for path, example in examples:
+        source = (ROOT / path).read_text(encoding="utf-8")
+        lines = [line.strip() for line in example.splitlines()]
+        assert [line for line in lines if line not in source] == []
