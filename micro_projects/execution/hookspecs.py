@@ -11,12 +11,14 @@ from markupsafe import Markup
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook
 
 
+@unpacks_until("mended")
 class Defect(NamedTuple):
     """Something about a project that is not mended: it keeps the retention. Told by the packages it was reported in."""
 

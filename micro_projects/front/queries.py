@@ -121,7 +121,8 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
     """The notices that gate these cycles, and the `RUNNING` below `path` that end next: one statement, oldest first."""
     found: dict[int, Shown] = {}
     for n, outage, *counted in db.session.execute(*_notices(cycle_ids, path, now)):
-        posted = Posted(n.kind, n.posted_at, n.ends_at, *counted, box_checked=n.letter_box_at is not None)
+        posted = Posted(n.kind, n.posted_at, n.ends_at, *counted)
+        posted = replace(posted, box_checked=n.letter_box_at is not None)
         if outage and not posted.passed and seems_over_after(n, [outage], now):
             found[n.id] = Shown(n, replace(posted, days_owed=True))
         found.setdefault(n.id, Shown(n, posted))

@@ -194,7 +194,7 @@ def _not_carried(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     return query.correlate_except(ProposalNumber).exists()
 
 
-def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
+def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """That a cycle's proposals, as `rules.unfinished` reads their states, still hold it."""
     others = [state for state in rules.BEFORE_BALLOT if state != "deferred"]
     deferred = _some(cycle_id, ("deferred",)) & _not_carried(cycle_id)

@@ -19,7 +19,7 @@ def describe_subjects(subject_ids: Sequence[int], /) -> dict[int, Described]:
 
 @Hook
 def select_logged_message(
-    subject_id: SQLColumnExpression[int],
+    subject_id: SQLColumnExpression[int | None],
     at: SQLColumnExpression[datetime],
     facts: SQLColumnExpression[str],
     /,
@@ -29,7 +29,7 @@ def select_logged_message(
 
 @Hook
 def select_message_withheld(
-    subject_id: SQLColumnExpression[int],
+    subject_id: SQLColumnExpression[int | None],
     at: SQLColumnExpression[datetime],
     msgid: SQLColumnExpression[str],
     facts: SQLColumnExpression[str],

@@ -84,7 +84,9 @@ def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datet
     carried = {
         m.subject_id: m
         for m in motions
-        if m.purpose == "proposal.advance" and m.choice in ("carry", "to_residents")
+        if m.subject_id is not None
+        and m.purpose == "proposal.advance"
+        and m.choice in ("carry", "to_residents")
     }
     waiting = [p for p in proposals.by_ids(list(carried)) if p.state == "advanced"]
     of_cycle: dict[int, list[Proposal]] = defaultdict(list)

@@ -15,13 +15,33 @@ from micro_projects.kernel.hooks import Event, Hook
 class Motion(Protocol):
     """A motion as the minutes have it."""
 
-    purpose: str
-    subject_id: int
-    choice: str | None
-    yes: int
-    no: int
-    abstain: int
-    text: str
+    @property
+    def purpose(self) -> str:
+        """What the motion was for, such as ``proposal.advance``."""
+
+    @property
+    def subject_id(self) -> int | None:
+        """None for a motion about no subject."""
+
+    @property
+    def choice(self) -> str | None:
+        """The decision, such as ``carry``."""
+
+    @property
+    def yes(self) -> int:
+        """Votes in favour."""
+
+    @property
+    def no(self) -> int:
+        """Votes against."""
+
+    @property
+    def abstain(self) -> int:
+        """Abstentions."""
+
+    @property
+    def text(self) -> str:
+        """Its wording."""
 
 
 class Argument(Protocol):

@@ -134,7 +134,7 @@ def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
     ):
         return dict(facts)
     titles = disclosure_hooks.get_proposal_titles(codes)
-    return {**facts, "projects": [{"title": titles.get(row.get("code")), **row} for row in rows]}
+    return {**facts, "projects": [{"title": titles.get(row.get("code", "")), **row} for row in rows]}
 
 
 def _nothing(value: Any) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, Select, case, exists, func, literal, or_, select
+from sqlalchemy import Executable, Select, SQLColumnExpression, case, exists, func, literal, or_, select
 from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.journal.models import SubjectRow
@@ -216,7 +216,7 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
     )
 
 
-def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
+def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """That an objection to one of a cycle's notices is open, or that a D1, D2 or D3 of it has a gate to come.
 
     Until then it can be objected to and may gain days; those of the first D1 are days to appeal (P4).

@@ -10,7 +10,6 @@ from flask_babel import gettext as _
 from sqlalchemy import Select, func, select
 
 from micro_projects.community.places import queries as places
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.models import Contract
@@ -28,7 +27,6 @@ ASKED_WITHIN = timedelta(days=90)
 """So long after it was decided a firm that mends in the contractor's place may ask to be paid."""
 
 
-@unpacks_until("mended")
 class Open(NamedTuple):
     """A defect, and until when the contractor may mend it before somebody else does."""
 

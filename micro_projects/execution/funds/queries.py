@@ -7,7 +7,18 @@ from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Exists, Nullable, Select, func, literal, or_, select, union_all
+from sqlalchemy import (
+    ColumnElement,
+    Exists,
+    Nullable,
+    Select,
+    SQLColumnExpression,
+    func,
+    literal,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
@@ -331,7 +342,7 @@ def is_unfinished(cycle_id: int) -> bool:
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
-def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
+def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """The same as a condition, for the clock."""
     query = select(LedgerAccount.id).where(
         LedgerAccount.cycle_id == cycle_id,

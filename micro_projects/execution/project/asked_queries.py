@@ -10,6 +10,7 @@ from sqlalchemy import (
     CompoundSelect,
     Executable,
     Select,
+    SQLColumnExpression,
     and_,
     exists,
     literal,
@@ -106,7 +107,7 @@ def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
     )
 
 
-def has_interest_in(person_id: int, project_id: ColumnElement[int]) -> ColumnElement[bool]:
+def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """That somebody, or one of their household, is `interested` in the project of a column (call ``has_interest``)."""
     reader = get_alias(Person, "reader")
     they = select(reader.id).where(reader.id == person_id)
@@ -242,7 +243,7 @@ def is_unfinished(cycle_id: int) -> bool:
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
-def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
+def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """The same as a condition, for the clock."""
     # whoever let its time go by still owes it, or can still ask: that stays open by itself
     overdue = exists().where(

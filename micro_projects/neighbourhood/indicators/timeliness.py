@@ -30,7 +30,7 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
 
 
 @built_once
-def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime]:
+def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime | None]:
     first = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
     return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
@@ -41,13 +41,13 @@ def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[
     found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, due_on, verified_at in db.session.execute(*_select_milestones(cycle_ids)):
         in_time = not count_days_late(due_on, verified_at or now)
-        if verified_at or not in_time:
+        if cycle_id is not None and (verified_at or not in_time):
             found[cycle_id].append(in_time)
     return found
 
 
 @built_once
-def _select_milestones(cycle_ids: Sequence[int]) -> Select[int, date, datetime | None]:
+def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, datetime | None]:
     """Milestones that are paused or dropped before their date never become overdue, so they are not selected."""
     overdue = exists().where(
         Wait.project_id == Contract.project_id,

@@ -34,7 +34,8 @@ def _list_signing_keys(head: Head) -> list[bytes]:
     if not head.checkpoint.size:
         return []
     keys = [note.Verifier(head.log.origin, public) for public in head.keys]
-    return [key.public for key in note.open_note(head.checkpoint.note.encode(), keys).keys]
+    signers = note.open_note(head.checkpoint.note.encode(), keys).keys
+    return [key.public for key in signers if isinstance(key, note.Verifier)]
 
 
 def _read_forms(about: Scope, head: Head) -> Iterator[dict[str, Any]]:

@@ -10,6 +10,7 @@ from sqlalchemy import (
     ColumnElement,
     Executable,
     Select,
+    SQLColumnExpression,
     and_,
     bindparam,
     exists,
@@ -146,7 +147,7 @@ def unfinished(cycle_id: int) -> bool:
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
-def cycle_waits(cycle_id: ColumnElement[int]) -> ColumnElement[bool]:
+def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """The same as a condition, for the clock."""
     query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).where(SubjectRow.kind == Round.KIND)
     return query.where(SubjectRow.cycle_id == cycle_id, Round.state.in_(RUNNING)).exists()

@@ -79,6 +79,7 @@ def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
     if item.purpose == rules.FREE:
         return True
     if cycle_hooks.list_due_motions_for_subject.is_implemented(item.purpose):
+        assert item.subject_id is not None
         waiting = cycle_hooks.list_due_motions_for_subject(item.purpose, place_id, now, item.subject_id)
     else:
         waiting = cycle_hooks.list_due_motions(item.purpose, place_id, now)

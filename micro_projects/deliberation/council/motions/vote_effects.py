@@ -71,6 +71,7 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
     journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=act)
     lapse(by, hall.pending(item), now)
     if to_residents:
+        assert item.subject_id is not None
         cycle_hooks.apply_motion_decision(item.purpose, item.subject_id, "to_residents", by, now)
     elif item.purpose == APPEAL:
         appealed = db.session.get_one(Proposal, item.subject_id)
@@ -105,6 +106,7 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
     journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=said)
     lapse(by, hall.pending(item), now)
     if item.purpose != rules.FREE:
+        assert item.subject_id is not None
         cycle_hooks.apply_motion_decision(item.purpose, item.subject_id, choice, by, now)
 
 
@@ -162,6 +164,7 @@ def decide_in_office(
     text = build_message(GRANTED if grant else DENIED, **facts)
     _disclose(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
+        assert item.subject_id is not None
         cycle_hooks.apply_motion_decision(
             item.purpose, item.subject_id, "carry" if grant else "lose", by, now
         )

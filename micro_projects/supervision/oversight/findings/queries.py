@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, func, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, SQLColumnExpression, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
@@ -92,7 +92,7 @@ def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
 
 
 def count_about(
-    project_id: ColumnElement[int], during: Callable[[Any], ColumnElement[bool]] | None = None
+    project_id: SQLColumnExpression[int], during: Callable[[Any], ColumnElement[bool]] | None = None
 ) -> ScalarSelect[int]:
     """How many defects were found in the project of a row, `during` a contract: within a record's one statement."""
     query = select(func.count()).select_from(Finding).where(Finding.about_id == project_id)
