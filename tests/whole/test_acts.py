@@ -18,7 +18,7 @@ WITHOUT = {
     "execution/payments/actions.py require_apart_from_payee": "itself a guard: who is tied to the firm that is paid",
     "deliberation/discussion/questions/actions.py may_answer": "a question, for showing the form",
     "deliberation/forums/part_actions.py lineup_for": "a reading before `reply`, which asks",
-    "community/files/actions.py keep": "part of the act that a file belongs to",
+    "community/files/actions.py attach_file": "part of the act that a file belongs to",
     "disclosure/objections/actions.py standing_of": "a question, for showing the form",
     "supervision/oversight/findings/actions.py may_answer": "a question, for showing the form",
     "supervision/oversight/findings/actions.py may_review": "a question, for showing the form",
