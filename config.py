@@ -74,7 +74,7 @@ class Settings:
     mail_from: str = ""
     """MAIL_FROM: whom that mail is from; needed with SMTP_URL."""
     sms_url: str = ""
-    """SMS_URL: address that takes an SMS as JSON: ``{"id": …, "phone": …, "text": …}`` (docs/delivery.md)."""
+    """SMS_URL: gateway that accepts ``{"id": …, "phone": …, "text": …}`` as JSON (docs/admin/notifications.md)."""
     sms_token: str = ""
     """SMS_TOKEN: sent there as ``Authorization: Bearer …``."""
     wecom_corp: str = ""
@@ -202,7 +202,7 @@ def misspelt(env: Mapping[str, str]) -> Iterator[str]:
     for name in sorted(env.keys() - {PREFIX + one for one in known}):
         if ours := re.match("MICRO[-_]?PROJECTS?_(.*)", name.upper()):
             near = get_close_matches(ours[1], known, n=1)
-            hint = f"did you mean {PREFIX}{near[0]}?" if near else "all are listed in docs/interfaces.md"
+            hint = f"did you mean {PREFIX}{near[0]}?" if near else "all are listed in docs/admin/settings.md"
             yield f"{name} is no setting and has no effect; {hint}"
 
 

@@ -136,7 +136,8 @@ def say_restored(app: Flask, begun: Log | None) -> None:
         click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
     if channels := ", ".join(sorted(app.extensions["settings"].channels)):
         click.echo(
-            f"once it is served, residents get real messages ({channels}). Only a trial? docs/restoring.md"
+            f"once it is served, residents get real messages ({channels}). "
+            "Only a trial? docs/admin/backup-and-restore.md"
         )
 
 

@@ -44,7 +44,7 @@ NEWER_RELEASE = Refusal(
 NOT_THERE = Refusal(
     "not_there",
     N_("新的数据库不能用，没有搬：%(what)s"),
-    N_("请按 docs/postgresql.md 建一个空的 PostgreSQL 数据库，再搬。"),
+    N_("请按 docs/admin/postgresql.md 建一个空的 PostgreSQL 数据库，再搬。"),
     422,
 )
 NOT_EMPTY = Refusal("moved_over", N_("新的数据库里已有数据，没有搬。"), N_("请换一个空的数据库再搬。"))

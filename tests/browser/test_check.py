@@ -112,7 +112,7 @@ class World:
         }
 
     def bundle(self, path: Path) -> None:
-        """What somebody saved: an evidence bundle's files of this log, as docs/evidence.md lays them out."""
+        """What somebody saved: an evidence bundle's files of this log, as docs/reference/evidence-bundle.md lays them out."""
         with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as packed:
             for name in ("checkpoint", "key"):
                 packed.writestr(f"logs/QH/{name}", self.get(f"/log/QH/{name}"))

@@ -83,7 +83,7 @@ def test_the_settings_are_right_once_name_and_secret_are_given() -> None:
 
 
 def test_the_manual_names_every_file_that_is_there() -> None:
-    manual = (ROOT / "docs" / "install.md").read_text()
+    manual = (ROOT / "docs" / "admin" / "install.md").read_text()
     for path in DEPLOY.rglob("*"):
         if path.is_file():
             assert f"/{path.relative_to(DEPLOY)}" in manual, path

@@ -1,6 +1,6 @@
 """Two machines behind one nginx: one dies, each gets a newer release, and whoever is clicking notices nothing.
 
-Each has a network namespace and an address of its own, as in docs/several-machines.md. Where the account can make none,
+Each has a network namespace and an address of its own, as in docs/admin/several-hosts.md. Where the account can make none,
 they stand side by side on the loopback.
 """
 

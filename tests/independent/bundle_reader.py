@@ -1,4 +1,4 @@
-"""A stranger's reader of an evidence bundle, written from docs/evidence.md alone: files as path → bytes.
+"""A stranger's reader of an evidence bundle, written from docs/reference/evidence-bundle.md alone: files as path → bytes.
 
 It asks what somebody at home would: is what I read here what the signed log says?
 """

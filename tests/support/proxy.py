@@ -21,7 +21,7 @@ from support.code import ROOT
 from support.programs import report_missing
 
 SITE = ROOT / "deploy" / "etc" / "nginx" / "conf.d" / "micro-projects.conf"
-SEVERAL = ROOT / "docs" / "several-machines.md"
+SEVERAL = ROOT / "docs" / "admin" / "several-hosts.md"
 MAIN = """{user}
 worker_processes 1;
 pid {folder}/pid;

@@ -200,7 +200,7 @@ def test_no_file_says_a_choice_while_people_vote(
 
 
 def test_the_honest_limit_database_and_key_together_open_every_ballot(voting: Story, tmp_path: Path) -> None:
-    """Without keepers whoever copies both while people vote knows who voted what: docs/ballot-secrecy.md says so."""
+    """Without keepers whoever copies both while people vote knows who voted what: docs/security/ballot-secrecy.md says so."""
     voting.cast("resident01", voting.codes[2])
     backup.back_up(voting.app, tmp_path)
     key = PrivateKey(key_file(voting).read_bytes())

@@ -31,7 +31,7 @@ def test_a_misspelt_name_is_told_with_the_nearest_and_stops_nothing(tmp_path, ca
     assert from_environment(home | {typed: "never-shown"}) == from_environment(home)
     (said,) = caplog.messages
     assert said.startswith(f"{typed} is no setting")
-    assert said.endswith(f"MICRO_PROJECTS_{meant}?" if meant else "docs/interfaces.md")
+    assert said.endswith(f"MICRO_PROJECTS_{meant}?" if meant else "docs/admin/settings.md")
     assert "never-shown" not in said
 
 

@@ -1,4 +1,4 @@
-"""A secret vote: docs/decisions/secret-vote.md and docs/secrecy.md, sentence by sentence where one can be tested."""
+"""A secret vote: docs/decisions/secret-vote.md and docs/security/confidential-data.md, sentence by sentence where one can be tested."""
 
 from __future__ import annotations
 

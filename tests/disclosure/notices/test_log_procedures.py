@@ -1,4 +1,4 @@
-"""The written procedures (docs/operations.md) by the commands that carry them out: rotation, loss, restore, witnesses."""
+"""The written procedures (docs/admin/keys.md) by the commands that carry them out: rotation, loss, restore, witnesses."""
 
 from __future__ import annotations
 

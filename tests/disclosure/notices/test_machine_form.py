@@ -39,7 +39,7 @@ def index(inside, founded) -> int:
 
 
 def _whole(form: dict, fetch) -> None:
-    """What docs/evidence.md promises of a form, from the bytes alone."""
+    """What docs/reference/log-format.md promises of a form, from the bytes alone."""
     entry = json.loads(form["entry"])
     assert entry["content"] == "sha256:" + hashlib.sha256(form["manifest"].encode()).hexdigest()
     lines = json.loads(form["manifest"])["parts"]

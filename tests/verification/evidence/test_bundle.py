@@ -61,7 +61,7 @@ def test_a_played_year_and_one_of_its_projects(inside, founded, client, environm
 
 
 def _is_as_written(made: bytes, of: str) -> None:
-    """docs/evidence.md: stored, sorted, one time stamp; the manifest names every file but itself."""
+    """docs/reference/evidence-bundle.md: stored, sorted, one time stamp; the manifest names every file but itself."""
     opened = _open(made)
     members = opened.infolist()
     names = [member.filename for member in members]

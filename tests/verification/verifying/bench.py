@@ -1,4 +1,4 @@
-"""A log and its evidence bundle made by hand from docs/evidence.md: the verifier's test bed.
+"""A log and its evidence bundle made by hand from docs/reference/evidence-bundle.md: the verifier's test bed.
 
 Nothing here uses the application; what a test wants wrong it changes in the facts before they are hashed and signed
 (`edits`), or in the finished files.

@@ -1,0 +1,50 @@
+"""The administrator's manual agrees with the code, and its two languages with each other."""
+
+import dataclasses
+import re
+
+import click
+import pytest
+
+from config import Settings
+from micro_projects.cli.main import attach
+from support.code import ROOT
+
+DOCS = ROOT / "docs"
+PARSE_THEIR_OWN_ARGUMENTS = {"verify", "witness"}
+
+
+def list_commands(group, prefix=""):
+    for name, command in group.commands.items():
+        if isinstance(command, click.Group):
+            yield from list_commands(command, f"{prefix}{name} ")
+        else:
+            options = [one for one in command.params if isinstance(one, click.Option)]
+            yield prefix + name, {flag for one in options for flag in one.opts}
+
+
+def test_every_command_and_option_is_documented():
+    rows = re.findall(r"^\| `([^`]+)` \|(.*?)\|", (DOCS / "reference" / "cli.md").read_text(), re.M)
+    documented = {
+        re.sub(r" [A-Z]+", "", usage): set(re.findall(r"`(-[\w-]+)", flags)) for usage, flags in rows
+    }
+    actual = dict(list_commands(attach()))
+    assert set(documented) == set(actual)
+    for name in set(actual) - PARSE_THEIR_OWN_ARGUMENTS:
+        assert documented[name] == actual[name], name
+
+
+def test_every_setting_is_documented():
+    cells = re.findall(r"^\| (`.*?) \|", (DOCS / "admin" / "settings.md").read_text(), re.M)
+    documented = set(re.findall(r"`([A-Z_]+)`", " ".join(cells)))
+    assert documented == {field.name.upper() for field in dataclasses.fields(Settings)}
+
+
+@pytest.mark.parametrize("name", ["install", "first-setup"])
+def test_the_chinese_page_gives_the_same_commands(name):
+    english, chinese = (
+        re.findall(r"```sh\n(.*?)```", (DOCS / "admin" / f"{name}{suffix}").read_text(), re.S)
+        for suffix in (".md", ".zh-CN.md")
+    )
+    assert english
+    assert chinese == english
