@@ -26,6 +26,8 @@ STAY = {
     "support/application.py": {"db.engines[None]"},
     # this adds hook implementations and removes none
     "support/register.py": {"binding.hook.functions"},
+    # the string API is tried on hooks emptied for the test
+    "compat/test_calls.py": {"event.functions", "hook.functions"},
     # the council's rules of order are tried on a motion of any purpose, without the months that lead to one;
     # real motions: test_path.py, test_recusals.py and test_in_its_place.py of the council, and the journeys
     "makers/council.py": {"hook.functions"},
