@@ -22,6 +22,7 @@ from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundDifference
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
+from micro_projects.voting.rounds.lost_days import seems_closed
 from micro_projects.voting.rounds.models import Round, VoidRequest
 
 ORDER = ("vote", "enter", "reconcile", "count", "adopt", "result")
@@ -139,7 +140,8 @@ def _vote(round_: Round, state: str, now: datetime) -> Step:
         text = _("名册上有 %(roll)s 户，每户一张选票。", roll=round_.roll_size)
     elif state != "done":
         text = _("名册上的 %(roll)s 人都可以投。", roll=round_.roll_size)
-    return Step(_("居民投票"), state, text, ends=get_closing_time(round_, now))
+    ends = None if seems_closed(round_, now) else get_closing_time(round_, now)
+    return Step(_("居民投票"), state, text, ends=ends)
 
 
 def _reconcile(round_: Round, state: str) -> Step:

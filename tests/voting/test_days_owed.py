@@ -78,7 +78,7 @@ def test_nor_does_the_cycles_station_the_list_of_booths_or_the_printing_of_lette
     for page in ("", "/result", "/paper/hand-in"):
         answer = client.get(f"/rounds/{voting.round.code}{page}")
         assert answer.status_code == 200
-        assert f"到{last_minute(voting.round.closes_at)}截止" not in answer.text, page
+        assert last_minute(voting.round.closes_at) not in answer.text, page
     said = client.post(f"{letters}/one", data={"entry": public_code(voting, "resident03")}).text
     assert (OWED in said, "已经截止" in said) == (True, False)
 

@@ -457,7 +457,7 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
     story.tick()
     visits, at = Visits(story.app, story.clock), f"/redactions/{code}"
     assert "期限还要顺延" in visits.sees("resident02", at)
-    assert f"{last_minute(first)}前" not in visits.sees("resident02", at)
+    assert last_minute(first) not in visits.sees("resident02", at)
     assert "不是隐私" in visits.presses("resident02", at, "/appeal", 409, text="不是隐私").text
     with pytest.raises(Refused, match="days_owed"):
         appeals("resident02")
