@@ -20,6 +20,12 @@ STAY = {
     "support/belonging.py": {"journal._row"},
     "support/disclosed.py": {"disclosing._write"},
     "support/pressed.py": {"journal._row"},
+    # keeps test dates stable whichever years the holidays package knows
+    "support/announced.py": {"calendar_source.is_announced"},
+    # voids the round between two steps of the real function's caller, then calls the real function
+    "faults/test_overtaken_imports.py": {"opening.records"},
+    # changes a setting of the running application
+    "execution/bank/test_second_person.py": {"bank.app.extensions.settings"},
     # the library's own hasher at its lowest cost
     "support/quick.py": {"people._HASHER", "people._NOBODY"},
     # the next test's database
