@@ -1,4 +1,4 @@
-"""Run every benchmark, or those named, and write their sections of benchmarks/results.md.
+"""Run every benchmark, or those named, and write their sections of benchmarks/output.md.
 
 They are to take less than 20 minutes on two cores: modules are compiled once, the year and the founding that several
 stand on are played once, long ones are shorter, and of those that need one core two run at a time. One that is named
@@ -72,7 +72,7 @@ def main(wanted: list[str]) -> None:
     from machine import describe
     from support import rundir
 
-    results = FOLDER / "results.md"
+    results = FOLDER / "output.md"
     known = _known(results.read_text(encoding="utf-8")) if results.exists() else {}
     names = [path.stem for path in sorted(FOLDER.glob("*.py")) if path.stem not in PARTS]
     numbers = tuple(word for word in wanted if word.isdigit())
@@ -96,7 +96,7 @@ def main(wanted: list[str]) -> None:
             list(pool.map(partial(in_turn, how=", beside another benchmark"), lanes, folders))
         in_turn([name for name in chosen if not any(name in lane for lane in lanes)], folders[0])
     print(f"\nAll of it: {(perf_counter() - began) / 60:.1f} minutes.")
-    parts = ["# Results", "Made by `make bench`; how to read them: [README.md](README.md)."]
+    parts = ["# Benchmark output", "Written by `make bench`. The summary is [results.md](results.md)."]
     parts += [known[name] for name in names if name in known]
     results.write_text("\n\n".join(parts) + "\n", encoding="utf-8")
 
