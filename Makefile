@@ -4,6 +4,7 @@
 # make test-integration  run long scenarios, browser, fault, migration and PostgreSQL tests
 # make test-all          run both tiers, and repeat the business scenarios on PostgreSQL
 # make check             lint, type-check, and check imports, templates and translations
+# make docs              build the manual as a searchable site in site/
 # make bench             run the benchmarks (ONLY=… for one)
 # make lock              update the lock files from requirements/*.in
 # make clean             remove .venv and caches; data in var/ stays
@@ -17,7 +18,7 @@ PAGES = tests/browser/test_pages.py tests/browser/test_main_paths.py
 PYTEST = $(BIN)/python -m pytest -n 2 --dist loadgroup --no-loadscope-reorder
 CODE = micro_projects config.py $(wildcard wsgi.py)
 
-.PHONY: setup setup-test run test test-integration test-all test-pages check tour bench lock audit clean
+.PHONY: setup setup-test run test test-integration test-all test-pages check docs tour bench lock audit clean
 .DEFAULT_GOAL = run
 
 setup:
@@ -58,6 +59,10 @@ check: setup-test
 audit: setup-test
 	@sh scripts/audit.sh
 
+docs:
+	@$(PYTHON) scripts/environment.py docs
+	$(BIN)/zensical build --clean --strict
+
 tour: setup
 	@$(BIN)/micro-projects tour
 
@@ -68,5 +73,5 @@ lock: setup-test
 	@sh scripts/lock.sh
 
 clean:
-	rm -rf .venv .pytest_cache .mypy_cache .ruff_cache .hypothesis .import_linter_cache
+	rm -rf .venv site .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis .import_linter_cache
 	find micro_projects tests benchmarks scripts -name __pycache__ -type d -prune -exec rm -rf {} +

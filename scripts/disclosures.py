@@ -1,4 +1,4 @@
-"""docs/disclosures.md and its pages, made from what packages list (``disclosures.KINDS``) and the rule pack's limits.
+"""docs/reference/disclosures.md and its pages, made from what packages list (``disclosures.KINDS``) and the rule pack's limits.
 
 .venv/bin/python scripts/disclosures.py          writes them; a test keeps them equal
 """
@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterable, Iterator, Mapping
-from importlib import import_module
 from pathlib import Path
 from textwrap import fill
 from typing import TYPE_CHECKING, Any
@@ -18,35 +17,25 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
+REFERENCE = DOCS / "reference"
 WIDTH = 118
-HEAD = """# What is disclosed, kind by kind
+HEAD = """# Disclosures
 
-Everything goes through one function, `disclose` of `disclosure/log/disclosing.py`, in the transaction of the act it
-tells of. It refuses a kind that no package lists in its `disclosures.KINDS`. Made by
-`.venv/bin/python scripts/disclosures.py`.
+These pages list every kind of entry in the public log. `scripts/disclosures.py` generates them from the code.
 
-| package | kinds | about |
-|---|---|---|
+| Package | Kinds |
+|---|--:|
 """
 FOOT = """
-## Where each can be read
+Each item gives the kind's code, linked to its JSON schema, then its name, content, action and default time limit.
+*Guidance* marks a limit from Shenzhen's 2015–2016 guidance; *our default* marks one that this project chose. The limits
+in force are in each cycle's C1 notice. In the schemas, amounts are in fen and times are ISO 8601.
 
-- **For people**: `/disclosures/<log>/<index>`, a notice also `/notices/<code>`: the plain sentence first, then every
-  fact in words.
-- **For programs**: `/disclosures/<log>/<index>.json`, after [machine-form.json](schemas/machine-form.json); its `entry`
-  after `entry.json`, its `manifest` after `manifest.json`, its `facts` after the schema of the kind.
-- **On paper**: `/disclosures/<log>/<index>.pdf`; a notice's sheet `/notices/<code>.pdf`, `poster.pdf` (A3) and
-  `large.pdf` (large print) beside it.
-
-In the schemas amounts are fen, time limits working days unless a title says otherwise, instants ISO 8601 with zone.
-Names of people and their own words are parts by themselves: [evidence.md](evidence.md).
-
-## How to read the pages
-
-Each kind: its code with the schema of its facts, its name; when it is made and what it holds; the act that makes it,
-and the period or limit that begins: working days (or days) in the default rule pack. *Guidance*: from published
-guidance (Shenzhen 2015–2016); *our default*: ours, and marked so in the pack, with room for the local rule's number. A
-community's own pack may say otherwise; what is in force is printed with its C1 notice.
+| Format | URL |
+|---|---|
+| Page | `/disclosures/<log>/<index>`; for a notice also `/notices/<code>` |
+| JSON ([schema](../schemas/machine-form.json)) | `/disclosures/<log>/<index>.json` |
+| PDF | `/disclosures/<log>/<index>.pdf`; for a notice also `/notices/<code>.pdf` |
 """
 LIMITS = {"convene_days": "days"}
 """Pack keys that count calendar days."""
@@ -76,23 +65,22 @@ def english() -> dict[str, str]:
 
 def pages() -> dict[Path, str]:
     """Every page with its text: the index, and one for each package."""
-    from micro_projects.registry import PACKAGES, modules, package_of
+    from micro_projects.registry import modules, package_of
 
     said, made, index = english(), {}, HEAD
     for module in modules("disclosures"):
         name = package_of(module.__name__)
-        about = (import_module(f"micro_projects.{PACKAGES[name]}").__doc__ or "").partition("\n")[0]
-        index += f"| [{name}](disclosures/{name}.md) | {len(module.KINDS)} | {about} |\n"
-        head = f"# What `{name}` discloses\n\nHow to read this: [disclosures.md](../disclosures.md).\n\n"
-        made[DOCS / f"disclosures/{name}.md"] = head + "".join(entries(module.KINDS, said))
-    return {DOCS / "disclosures.md": index + FOOT, **made}
+        index += f"| [{name}](disclosures/{name}.md) | {len(module.KINDS)} |\n"
+        head = f"# Disclosures: {name}\n\nSee [how to read this page](../disclosures.md).\n\n"
+        made[REFERENCE / f"disclosures/{name}.md"] = head + "".join(entries(module.KINDS, said))
+    return {REFERENCE / "disclosures.md": index + FOOT, **made}
 
 
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
     """A few lines for each kind."""
     for kind in kinds:
         until = f" · {limit(kind.days)}" if kind.days else ""
-        yield f"- [`{kind.code}`](../schemas/{kind.code}.json) **{kind.name}** · {said.get(kind.name, '')}\n"
+        yield f"- [`{kind.code}`](../../schemas/{kind.code}.json) **{kind.name}** · {said.get(kind.name, '')}\n"
         text = f"{said.get(kind.says, '')} `{kind.act}`{until}"
         yield fill(text, WIDTH, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False) + "\n"
 

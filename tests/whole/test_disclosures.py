@@ -107,8 +107,8 @@ def test_each_key_and_code_has_a_word_on_the_pages() -> None:
 def test_the_pages_in_docs_are_what_the_packages_list() -> None:
     pages = disclosures.pages()
     assert {path for path in pages if not path.exists() or path.read_text() != pages[path]} == set(), MAKE
-    assert set((disclosures.DOCS / "disclosures").iterdir()) == set(pages) - {
-        disclosures.DOCS / "disclosures.md"
+    assert set((disclosures.REFERENCE / "disclosures").iterdir()) == set(pages) - {
+        disclosures.REFERENCE / "disclosures.md"
     }
 
 

@@ -1,4 +1,4 @@
-"""docs/interfaces.md promises what there is: each command with its flags, each setting."""
+"""docs/reference/compatibility.md promises what there is: each command with its flags, each setting."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from config import Settings, from_environment
 from micro_projects.cli.main import attach
 from support.code import ROOT
 
-PAGE = (ROOT / "docs" / "interfaces.md").read_text()
+PAGE = (ROOT / "docs" / "reference" / "compatibility.md").read_text()
 TAKEN_ON = {"verify", "witness"}
 """They read their own arguments."""
 
