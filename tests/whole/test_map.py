@@ -1,4 +1,4 @@
-"""docs/map.md shows every folder."""
+"""docs/development/architecture.md shows every folder."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ CODE = ROOT / "micro_projects"
 
 
 def test_every_folder_is_on_the_map() -> None:
-    tree = (ROOT / "docs/map.md").read_text().split("```")[1]
+    tree = (ROOT / "docs/development/architecture.md").read_text().split("```")[1]
     shown = set(re.findall(r"\w+", tree))
     folders = {path.parent.relative_to(CODE).parts for path in CODE.glob("**/__init__.py")}
     assert len(folders) > 50

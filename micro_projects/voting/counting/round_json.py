@@ -24,7 +24,7 @@ from micro_projects.voting.counting.told_terms import BAD_TERMS, Told, plain, to
 
 FORMAT = "micro-projects round 1"
 _FORMS: Mapping[str, Form] = {"approval": "approval", "ranked": "ranked", "points": "points"}
-_NEXT = N_("请改正文件的这一处后重新计票；格式说明见文档 docs/round-files.md。")
+_NEXT = N_("请改正文件的这一处后重新计票；格式说明见文档 docs/reference/round-files.md。")
 
 
 def _bad(code: str, why: str) -> Refusal:

@@ -117,7 +117,7 @@ def test_large_print_is_never_under_22_pixels(browser: Any, site: str) -> None:
 
 
 def older(browser: Any, width: int) -> Any:
-    """A page in a browser that does not know what came to style sheets after those of docs/browsers.md."""
+    """A page in a browser that does not know what came to style sheets after those of docs/reference/browsers.md."""
     newer = r"(?<=:)has(?=\()|(?<=::)details-content|inset(?=:)|anywhere"
     sheet = re.sub(newer, "unknown", (ROOT / "static/css/site.css").read_text("utf-8"))
     page = browser.new_page(viewport={"width": width, "height": 900})
