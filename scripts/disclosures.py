@@ -1,4 +1,4 @@
-"""docs/reference/disclosures.md and its pages, made from what packages list (``disclosures.KINDS``) and the rule pack's limits.
+"""Generate docs/reference/disclosures.md and its pages from each package's ``disclosures.KINDS``.
 
 .venv/bin/python scripts/disclosures.py          writes them; a test keeps them equal
 """

@@ -38,7 +38,7 @@ def test_every_module_that_a_page_or_comment_names_is_there() -> None:
     pages = [path for path in tracked() if path.suffix == ".md" and path.parts[0] != "tests"]
     gone = []
     for page in [*pages, *files(".py", ".html", ".js", under=("micro_projects", "templates", "static"))]:
-        text = (ROOT / page).read_text()
+        text = re.sub(r"Create `[^`]+`", "", (ROOT / page).read_text())  # a recipe's reader adds those
         for name in re.findall(r"[\w./…*<>{}-]+\.py\b", text) if ".py" in text else ():
             if re.fullmatch(r"\w[\w./-]*", name) and name not in ends:
                 gone.append(f"{page}: {name}")
