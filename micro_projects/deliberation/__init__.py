@@ -1,1 +1,6 @@
-"""What people say before they vote: discussion, opinions, forums, the residents' council."""
+"""Deliberation before the vote: public discussion, forums, viewpoint surveys and the residents' council.
+
+Start with `discussion` (comments, questions and opinions on proposals) or `council` (sessions, motions and
+minutes). `forums` records residents' meetings, `viewpoints` holds arguments and opinion groups, and `conduct`
+moderates what people post in any of them.
+"""

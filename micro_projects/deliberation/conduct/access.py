@@ -1,4 +1,4 @@
-"""Who may do what here. Who may decide on which words, the program finds (`rules.falls_to`)."""
+"""Moderation permissions. `rules.falls_to` additionally picks the role that decides each review."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 

@@ -1,4 +1,4 @@
-"""Saying something: how much in an hour, and that it was said. Every package in which people speak calls this."""
+"""Rate-limit and register contributions. Every package that accepts user posts calls these functions."""
 
 from __future__ import annotations
 
@@ -18,24 +18,28 @@ from micro_projects.web.formatting import ZONE
 def enforce_posting_limit(
     by: Actor, place_id: int, path: str, now: datetime, pack: Pack, *, speaker: int | None = None
 ) -> None:
-    """Refuse whoever said the pack's `said_per_hour` things within the last hour, of all kinds together.
+    """Check the permission to post and the cycle's `said_per_hour` rate limit, which counts all kinds of post
+    together.
 
-    A worker who enters for a resident names them as `speaker`: it counts for the resident. Called before
-    anything is written; not for objections, nor for questions put at the counter.
+    A community worker posting on a resident's behalf passes the resident as `speaker`, who is then the one counted.
+    Call this before writing anything. It does not apply to objections or to questions asked at the service counter.
     """
     permit(by, "conduct.say", place_id, path)
     keep_pace(speaker if speaker is not None else by.id, pack, now)
 
 
 def keep_pace(speaker: int, pack: Pack, now: datetime) -> None:
-    """That limit alone, for what people may say without being on the roll."""
+    """Raise `Refused` (429) if the person has reached the hourly posting limit.
+
+    Checks no permission, so it suits posts from people who are not on the roll.
+    """
     newest = queries.newest_of(speaker, pack.said_per_hour)
     again = rules.possible_again(newest, pack.said_per_hour, now)
     require(again is None, rules.TOO_MANY, most=pack.said_per_hour, opens=again)
 
 
 def register_contribution(kind: str, said_id: int, author_id: int, place_id: int, now: datetime) -> str:
-    """Remember that something was said, within the act that says it; its token, for the address of a report."""
+    """Record a new contribution in the caller's transaction and return the token for its report URL."""
     token = secrets.token_urlsafe(9)
     db.session.add(
         Contribution(
@@ -53,5 +57,5 @@ def register_contribution(kind: str, said_id: int, author_id: int, place_id: int
 
 
 def month_of(at: datetime) -> str:
-    """The month of an instant as people count it: ``2026-03``."""
+    """Return the local calendar month of an instant, such as ``2026-03``."""
     return at.astimezone(ZONE).strftime("%Y-%m")

@@ -1,4 +1,4 @@
-"""What the doctor checks of reported words: nothing is hidden without a decision, nobody decided on their own."""
+"""Integrity checks on moderation, run by the `doctor` command."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ CHECK = "12 nothing removed"
 
 
 def hidden_by_decision() -> Iterator[Finding]:
-    """Words that are hidden were hidden by a decision with a ground and a reason."""
+    """Yield a finding for each contribution that is hidden without a recorded decision to hide it."""
     decided = exists().where(WordsDecision.review_id == WordsReview.id, WordsDecision.outcome == "hide")
     query = select(WordsReview.token).where(WordsReview.state.in_(HIDING), ~decided)
     for token in db.session.scalars(query):
@@ -23,7 +23,7 @@ def hidden_by_decision() -> Iterator[Finding]:
 
 
 def decided_apart() -> Iterator[Finding]:
-    """Nobody decided on their own words or on what they reported."""
+    """Yield a finding for each review that was decided by the contribution's author or by a person who reported it."""
     reported = exists().where(
         and_(Report.review_id == WordsReview.id, Report.reporter_id == WordsDecision.by_id)
     )

@@ -1,4 +1,4 @@
-"""What waits for whoever decides on reported words: one statement."""
+"""Task list entries for staff who decide reports and appeals."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ DECIDE = {"open": N_("处理一件对发言的举报"), "appealed": N_("处理�
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """An actor's lines, the most urgent first."""
+    """Return the reports and appeals awaiting the actor's decision, most urgent first."""
     if actor.person_id is None:
         return []
     return [

@@ -1,4 +1,4 @@
-"""What conduct puts in the log: that words were hidden and why, never the words, whose they were or who reported."""
+"""Public log entries for moderation. They give the reason for hiding, but never the text, author or reporter."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ assert set(OVERDUE) == set(OFFICES)
 
 
 def hidden(review: WordsReview, ground: str, reason: str, office: str, now: datetime) -> None:
-    """Words were hidden."""
+    """Publish a log entry that a contribution was hidden, with the ground, reason and appeal deadline."""
     facts = {
         "ground": ground,
         "reason": own_parts.mark_user_text(reason),
@@ -43,14 +43,14 @@ def hidden(review: WordsReview, ground: str, reason: str, office: str, now: date
 
 
 def appeal_decided(review: WordsReview, upheld: bool, reason: str, office: str, now: datetime) -> None:
-    """An appeal was decided."""
+    """Publish a log entry with the outcome of an appeal against hiding."""
     facts = {"upheld": upheld, "reason": own_parts.mark_user_text(reason), "decided_by": office}
     _disclose("conduct.appeal_decided", build_message(RESTORED if upheld else CONFIRMED), review, facts, now)
 
 
 @renamed(held="office")
 def overdue(review: WordsReview, office: str, until: datetime, now: datetime) -> None:
-    """A report or an appeal was not decided in time."""
+    """Publish a log entry that the role `office` missed the deadline `until` on a report or appeal."""
     facts = {
         "step": "report" if review.state == "open" else "appeal",
         "until": until.isoformat(),

@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that moderation writes."""
 
 from __future__ import annotations
 
@@ -41,4 +41,4 @@ CODES = {
     "conduct.passed_to": OFFICES,
     "conduct.step": {"report": N_("举报"), "appeal": N_("申诉")},
 }
-"""What the codes in those facts are called (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in these entries' facts (see `kernel.disclosure.Codes`)."""

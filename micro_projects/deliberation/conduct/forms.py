@@ -1,4 +1,4 @@
-"""Forms of conduct: shape only."""
+"""Moderation forms. They validate input format only; business rules are in `review_actions`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _GROUNDS = [SelectChoice(code, _l(word)) for code, word in rules.GROUNDS.items()
 
 
 class ReportForm(Form):
-    """A report."""
+    """Form for reporting a contribution."""
 
     ground = RadioField(_l("举报的理由"), [require_choice()], choices=_GROUNDS)
     text = TextAreaField(
@@ -26,7 +26,7 @@ class ReportForm(Form):
 
 
 class DecideForm(Form):
-    """A decision on reported words."""
+    """Form for hiding or keeping a reported contribution."""
 
     outcome = RadioField(
         _l("处理结果"),
@@ -48,7 +48,7 @@ class DecideForm(Form):
 
 
 class AppealForm(Form):
-    """An appeal."""
+    """Form for the author's appeal against hiding."""
 
     text = TextAreaField(
         _l("为什么应该恢复显示"),
@@ -58,7 +58,7 @@ class AppealForm(Form):
 
 
 class DecideAppealForm(Form):
-    """A decision on an appeal."""
+    """Form for upholding or rejecting an appeal."""
 
     upheld = RadioField(
         _l("申诉是否成立"),
@@ -74,7 +74,7 @@ class DecideAppealForm(Form):
 
 
 class ReadForm(Form):
-    """Why hidden words are looked at."""
+    """Form for the reason a staff member must give to view hidden text."""
 
     reason = TextAreaField(
         _l("查看理由"),

@@ -1,4 +1,4 @@
-"""What conduct answers."""
+"""Hook implementations provided by moderation."""
 
 from micro_projects.deliberation.conduct.desk import desk
 from micro_projects.web import hookspecs as web_hooks

@@ -1,4 +1,4 @@
-"""What the clock does about reported words: ends the time to appeal, and says what was not decided in time."""
+"""Scheduled jobs for moderation: close expired appeal periods and escalate overdue reviews."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ OVERDUE = "conduct.overdue"
 
 
 def unappealed(now: datetime) -> Iterator[Due]:
-    """Hidden words whose author did not appeal in time."""
+    """Yield a job for each hidden contribution whose appeal period has expired."""
     for review in queries.over(("hidden",), now):
         yield Due(f"{review.id}:{review.due_at.isoformat()}", review.due_at)
 
 
 def close(due: Due, now: datetime) -> None:
-    """They stay hidden."""
+    """Close the appeal period of the review named by `due`, leaving the contribution hidden."""
     actions.close(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Reports and appeals not decided in time: once for each office that lets them lie."""
+    """Yield a job for each overdue report or appeal, once per role that misses its deadline."""
     done = done_keys(OVERDUE)
     for review in queries.over(("open", "appealed"), now):
         key = f"{review.id}:{review.state}:{review.office}"
@@ -37,7 +37,7 @@ def late(now: datetime) -> Iterator[Due]:
 
 
 def note_late(due: Due, now: datetime) -> None:
-    """Disclose one and hand it on."""
+    """Disclose that the review named by `due` is overdue and escalate it to the next role."""
     actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 

@@ -1,4 +1,4 @@
-"""What was said (as far as limits and counts need), reports, and what was decided on them. Nothing is deleted."""
+"""Moderation tables: contributions, reports, reviews, decisions and appeals. Rows are never deleted."""
 
 from datetime import datetime
 
@@ -16,7 +16,10 @@ def _one_of(column: str, codes: object) -> str:
 
 
 class Contribution(Base):
-    """That somebody said something: of which kind, where, when. The words are in the package they were said in."""
+    """Index entry for a user post, used for rate limits and statistics.
+
+    The text stays in the package that owns it.
+    """
 
     __tablename__ = "contribution"
     __table_args__ = (
@@ -27,18 +30,18 @@ class Contribution(Base):
 
     kind: Mapped[str] = mapped_column(primary_key=True)
     said_id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    """The row's key in its own table."""
+    """Primary key of the post in its own table."""
     token: Mapped[str] = mapped_column(unique=True)
-    """For addresses; random."""
+    """Random identifier used in URLs."""
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     at: Mapped[datetime]
     month: Mapped[str]
-    """Of `at`, as people there count it: ``2026-03``."""
+    """Local calendar month of `at`, such as ``2026-03``."""
 
 
 class WordsReview(HasState, Base):
-    """Reported words before those who decide on them (举报处理): one for each edition of the words."""
+    """Moderation case (举报处理) for a reported contribution; there is at most one per edition of its text."""
 
     __tablename__ = "words_review"
     __table_args__ = (
@@ -59,16 +62,16 @@ class WordsReview(HasState, Base):
     path: Mapped[str]
     opened_at: Mapped[datetime]
     office: Mapped[str]
-    """With which office it lies; in ``hidden`` the one that hid."""
+    """Role that must decide the review; in state ``hidden``, the role that hid the contribution."""
     due_at: Mapped[datetime]
-    """When its present state must have ended: decided, appealed against, decided on appeal.
+    """Deadline for the current state: to decide, to appeal or to decide the appeal.
 
-    Of a question that is ``restored``: when its answer is due.
+    For a question in state ``restored``, the deadline for answering it.
     """
 
 
 class Report(Base):
-    """One person's report of words (举报). Who it was is told to nobody."""
+    """One person's report (举报) of a contribution. The reporter's identity is never shown."""
 
     __tablename__ = "report"
     __table_args__ = (
@@ -85,7 +88,7 @@ class Report(Base):
 
 
 class WordsDecision(Base):
-    """What was decided on reported words: at first, or on the author's appeal."""
+    """Decision on a reported contribution, either the initial one or the one on appeal."""
 
     __tablename__ = "words_decision"
     __table_args__ = (
@@ -112,7 +115,7 @@ class WordsDecision(Base):
 
 
 class WordsAppeal(Base):
-    """Why the author wants hidden words shown again; once."""
+    """The author's appeal against hiding; one per review."""
 
     __tablename__ = "words_appeal"
 
@@ -123,7 +126,7 @@ class WordsAppeal(Base):
 
 
 class HiddenReading(Base):
-    """One look at hidden words by somebody who decides or audits; counted publicly."""
+    """Record of one viewing of hidden text by a reviewer or auditor. The number of viewings is public."""
 
     __tablename__ = "hidden_reading"
     __table_args__ = (CheckConstraint("reason <> ''", name="reason"),)
@@ -149,7 +152,7 @@ add_check_trigger(
         "OR NEW.path <> OLD.path OR NEW.opened_at <> OLD.opened_at"
     ),
 )
-# One at a time for the same words, and none while they are hidden.
+# Allow one pending review per contribution, and no new review while it is hidden.
 _PENDING = ", ".join(f"'{state}'" for state in ("open", *HIDING))
 add_check_trigger(
     "words_review_one",
@@ -160,7 +163,7 @@ add_check_trigger(
         f"AND w.said_id = NEW.said_id AND w.state IN ({_PENDING}))"
     ),
 )
-# Words are hidden, kept, confirmed or shown again by a decision that is written down with its reason.
+# A state change requires the matching recorded decision.
 add_check_trigger(
     "words_review_decided",
     "words_review",
@@ -177,7 +180,7 @@ add_check_trigger(
         "WHERE d.review_id = NEW.id AND d.outcome = 'confirm'))"
     ),
 )
-# Nobody decides on their own words, on what they reported, or twice.
+# Nobody may decide on their own contribution, on one they reported, or twice in one review.
 add_check_trigger(
     "words_decision_apart",
     "words_decision",

@@ -1,4 +1,4 @@
-"""What conduct writes to people: never what was said, never who reported it."""
+"""Moderation notifications. They never contain the reported text or identify the reporter."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ CONFIRMED = N_("您的申诉不成立，发言仍然隐藏，理由见决定。"
 
 
 def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datetime) -> None:
-    """One message about a review."""
+    """Send the notification `msgid` to `people`, linking to the review's page."""
     facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
     if msgid in (HID, KEPT):
         facts["private"] = True
@@ -40,7 +40,11 @@ def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datet
 
 
 def to_author(review: WordsReview, now: datetime) -> None:
-    """That the words are hidden. Where no letter reaches the author, a worker is led to them at the counter."""
+    """Notify the author that their contribution was hidden.
+
+    If notifications cannot reach the author, ask community workers to pass it on. Where authorship is confidential,
+    only those who may know it are asked.
+    """
     to([review.author_id], HIDDEN, review, now)
     if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
         counter = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
@@ -53,5 +57,5 @@ def to_author(review: WordsReview, now: datetime) -> None:
 
 
 def to_office(review: WordsReview, deciders: Deciders, msgid: str, now: datetime) -> None:
-    """The same to all who hold the office it lies with and may decide."""
+    """Send the notification `msgid` to the non-recused holders of the role that must decide the review."""
     to(deciders.holders[review.office] - deciders.apart, msgid, review, now)

@@ -1,4 +1,4 @@
-"""The public count: how much was said, reported, hidden and shown again in a community, by ground and by month."""
+"""Public moderation statistics for a community, by month and by ground for hiding."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.extensions import db
 
 @dataclass
 class Month:
-    """One month's counts; words count where they were said, the rest when it happened."""
+    """Moderation counts for one month. Posts, reports and decisions each count in the month they were made."""
 
     said: int = 0
     reported: int = 0
@@ -33,17 +33,17 @@ class Month:
     hidden: int = 0
     restored: int = 0
     by_ground: Counter[str] = field(default_factory=Counter)
-    """Hidden, by ground."""
+    """Number of hidden contributions per ground."""
 
     def add(self, other: Month) -> None:
-        """Take another month's counts along."""
+        """Add another month's counts to these, in place."""
         for name in ("said", "reported", "kept", "hidden", "restored"):
             setattr(self, name, getattr(self, name) + getattr(other, name))
         self.by_ground += other.by_ground
 
 
 class Waiting(NamedTuple):
-    """What is not decided yet, by the office it lies with."""
+    """Numbers of undecided and overdue reviews assigned to one role."""
 
     office: str
     waiting: int
@@ -51,7 +51,7 @@ class Waiting(NamedTuple):
 
 
 class Line(NamedTuple):
-    """One review whose words are, or were, hidden."""
+    """Row of the public list: a review that hid a contribution, its decisions and how often the text was viewed."""
 
     review: WordsReview
     hide: WordsDecision
@@ -60,12 +60,12 @@ class Line(NamedTuple):
 
     @property
     def shown_again(self) -> bool:
-        """Whether the words are shown again."""
+        """Whether the contribution is visible again."""
         return self.review.state not in HIDING
 
 
 def months(place_id: int) -> dict[str, Month]:
-    """By month (``2026-03``), newest first: three statements, whatever the number of rows."""
+    """Return a community's moderation counts keyed by month (``2026-03``), newest first. Runs three queries."""
     found: dict[str, Month] = {}
 
     def of(at: datetime) -> Month:
@@ -89,7 +89,7 @@ def months(place_id: int) -> dict[str, Month]:
 
 
 def total(by_month: dict[str, Month]) -> Month:
-    """All months together."""
+    """Return the sum of all months' moderation counts."""
     whole = Month()
     for month in by_month.values():
         whole.add(month)
@@ -97,7 +97,7 @@ def total(by_month: dict[str, Month]) -> Month:
 
 
 def waiting(place_id: int, now: datetime) -> list[Waiting]:
-    """Reports and appeals that are not decided, by office: one statement."""
+    """Count a community's undecided and overdue reports and appeals, per responsible role."""
     return [
         Waiting(row[0], row[1], row[2] or 0) for row in db.session.execute(*_select_waiting(place_id, now))
     ]
@@ -115,7 +115,10 @@ def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
 
 
 def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:
-    """What was hidden, newest first, before an id (0: from the newest): one statement."""
+    """Return up to `limit` of a community's reviews that hid a contribution, newest first.
+
+    `before` is the pagination cursor: a review id, or 0 for the first page.
+    """
     second = get_alias(WordsDecision, "second")
     looks = select(func.count()).where(HiddenReading.review_id == WordsReview.id)
     query = (
@@ -132,7 +135,7 @@ def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:
 
 
 def as_json(by_month: dict[str, Month], pending: Sequence[Waiting]) -> dict[str, object]:
-    """The counts for programs."""
+    """Return the monthly, total and pending moderation counts as a JSON-ready dict."""
 
     def counts(month: Month) -> dict[str, object]:
         return {

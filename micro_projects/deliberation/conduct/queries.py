@@ -1,4 +1,4 @@
-"""Reading what was said, reported and hidden: what every package in which people speak asks for."""
+"""Queries on contributions and their moderation status, used by every package that displays user posts."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from micro_projects.extensions import db
 
 
 def newest_of(person_id: int, most: int) -> list[datetime]:
-    """When somebody last said something, of whatever kind and wherever, newest first."""
+    """Return the times of a person's latest `most` contributions of any kind, newest first."""
     query = select(Contribution.at).where(Contribution.author_id == person_id)
     return list(db.session.scalars(query.order_by(Contribution.at.desc()).limit(most)))
 
 
 def hidden(kind: str, ids: Sequence[int]) -> dict[int, Hidden]:
-    """Those of some contributions that are hidden, and why: one statement."""
+    """Return the hiding details, keyed by id, of those contributions among `ids` that are hidden."""
     return {key[1]: why for key, why in hidden_of({kind: ids}).items()}
 
 
 def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidden]:
-    """The same for several kinds at once: one statement."""
+    """Return the hiding details of hidden contributions, keyed by (kind, id). `wanted` maps each kind to ids."""
     query = (
         select(WordsReview, WordsDecision)
         .join(WordsDecision, (WordsDecision.review_id == WordsReview.id) & WordsDecision.on_appeal.is_(False))
@@ -47,14 +47,14 @@ def _why(review: WordsReview, decision: WordsDecision) -> Hidden:
 
 
 class ModerationStatus(NamedTuple):
-    """A contribution's token for the address of a report, and why it is hidden, if it is."""
+    """A contribution's token for its report URL, and the hiding details if it is hidden."""
 
     token: str
     hidden: Hidden | None
 
 
 def load_moderation_status(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], ModerationStatus]:
-    """How contributions of several kinds stand: one statement."""
+    """Return contributions' moderation status keyed by (kind, id), in one query. `wanted` maps each kind to ids."""
     stand: dict[tuple[str, int], ModerationStatus] = {}
     asked = _standing_of_one(*next(iter(wanted.items()))) if len(wanted) == 1 else None
     rows = db.session.execute(*asked) if asked else db.session.execute(_standing(wanted))
@@ -87,17 +87,20 @@ def _standing(wanted: Mapping[str, Sequence[int]]) -> Executable:
 
 
 def contributed(token: str) -> Contribution | None:
-    """The contribution of an address, if there is one."""
+    """Return the contribution with this URL token, or None."""
     return db.session.scalar(select(Contribution).where(Contribution.token == token))
 
 
 def hidden_ids(kind: str) -> Select[int]:
-    """The ids of all hidden contributions of a kind, to be put into another statement."""
+    """Build a subquery for the ids of all hidden contributions of one kind."""
     return select(WordsReview.said_id).where(WordsReview.kind == kind, WordsReview.state.in_(HIDING))
 
 
 def author_if_hidden(kind: str, said_id: Any, *which: ColumnElement[bool]) -> ScalarSelect[int]:
-    """Within a statement: who said the contribution that `which` picks, while it is hidden; `said_id` is its column."""
+    """Build a scalar subquery for the author of the contribution matching `which`; NULL unless it is hidden.
+
+    `said_id` is the id column of the contribution's own table.
+    """
     picked = select(said_id).where(*which).correlate_except(said_id.class_).limit(1).scalar_subquery()
-    hidden_ = hidden_ids(kind).where(WordsReview.said_id == picked)  # a join reads all of its kind
+    hidden_ = hidden_ids(kind).where(WordsReview.said_id == picked)  # a join would scan the entire kind
     return hidden_.with_only_columns(WordsReview.author_id).limit(1).scalar_subquery()

@@ -1,7 +1,7 @@
-"""Reporting words, hiding or keeping them, the author's one appeal; and looking at what is hidden.
+"""Moderation commands: report, hide or keep, appeal, and view hidden text.
 
-Who decides is found by the program: the first office of the chain in which somebody has nothing to do with the
-words. Nobody decides on their own words, on words about themselves, on what they reported, or twice.
+A review goes to the first role in `rules.CHAIN` that has a holder with no conflict of interest. Nobody decides on a
+contribution that they wrote, reported or are named in, and nobody decides twice in one review.
 """
 
 from __future__ import annotations
@@ -35,7 +35,11 @@ from micro_projects.web.access import permit
 
 
 def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime) -> Report:
-    """Report words, with a ground; the first report opens the review, later ones join it."""
+    """Report a contribution and return the report. The first report opens a review; later ones join it.
+
+    Raises `Refused` for one's own contribution, a repeated or rate-limited report, or text that is already hidden
+    or has been reviewed in this edition.
+    """
     said = queries.said(words.kind, words.said_id)
     permit(by, "conduct.report", said.place_id, said.path)
     require(ground in rules.GROUNDS, rules.NO_GROUND)
@@ -61,21 +65,23 @@ def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime
 
 
 def words_changed(kind: str, said_id: int, now: datetime) -> None:
-    """Words have a new edition: reported ones may now speak of the office that was to decide on them."""
+    """Recheck an edited contribution's open review, escalating it if the new text concerns the role due to decide."""
     review = queries.of_words(kind, said_id)
     if review is not None and review.state == "open":
         _hand_on(review, queries.said(kind, said_id), now)
 
 
 def _hand_on(review: WordsReview, said: rules.ContributionText, now: datetime) -> None:
-    """To the next office, when nobody of this one may decide any more."""
+    """Escalate the review to the next role if every holder of the current one is recused."""
     free = _deciders(review, said, now)
     if review.office != rules.CHAIN[-1] and not free.holders[review.office] - free.apart:
         _to_next(review, free, notifications.REPORTED, now)
 
 
 def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: datetime) -> None:
-    """The next office that is free has it, and its days anew."""
+    """Assign the review to the next eligible role, restart its deadline and send that role the notification
+    `letter`.
+    """
     review.office = free.office(review.office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
@@ -85,7 +91,7 @@ def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: date
 def _open(words: Contribution, said: rules.ContributionText, by: Actor, now: datetime) -> WordsReview:
     free = queries.deciders(said.path, said, (by.id,), now)
     review = WordsReview(
-        token=secrets.token_hex(8),  # letters and digits: it is printed in what is disclosed
+        token=secrets.token_hex(8),  # letters and digits only: it appears in public log entries
         kind=words.kind,
         said_id=words.said_id,
         edition=said.edition,
@@ -105,7 +111,10 @@ def _open(words: Contribution, said: rules.ContributionText, by: Actor, now: dat
 
 
 def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str, now: datetime) -> None:
-    """Hide the words with a ground and a reason, which is disclosed; or keep them, with a reason."""
+    """Decide an open review: hide the contribution or keep it, and notify the reporters.
+
+    Hiding requires a ground, starts the appeal period, notifies the author and is published in the log.
+    """
     permit(by, "conduct.decide", review.place_id, review.path)
     require(review.state == "open", WRONG_STATE)
     reason = _fit(reason)
@@ -127,7 +136,7 @@ def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str,
 
 
 def _tell_of_quotations(review: WordsReview, ground: str, now: datetime) -> None:
-    """Hiding does not reach into the log: those who may ask for a redaction hear of it."""
+    """Notify officers if the hidden text is still quoted in the public log, so that they can request redaction."""
     said = queries.said(review.kind, review.said_id)
     if queries.still_disclosed(review, ground, said.text):
         holders = _deciders(review, said, now).holders
@@ -135,7 +144,10 @@ def _tell_of_quotations(review: WordsReview, ground: str, now: datetime) -> None
 
 
 def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
-    """The author wants the words shown again: once, to an office that has not decided yet."""
+    """File the author's one appeal against hiding and assign it to a later role than the one that decided.
+
+    Raises `Refused` if `by` is not the author or the appeal period is over.
+    """
     permit(by, "conduct.appeal", review.place_id, review.path)
     require(by.person_id == review.author_id, rules.NOT_AUTHOR)
     require(review.state == "hidden", WRONG_STATE)
@@ -156,14 +168,14 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
 
 
 def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now: datetime) -> None:
-    """Show the words again, or leave them hidden: disclosed either way, without the words."""
+    """Restore the contribution if `uphold`, otherwise leave it hidden; notify the author and publish the outcome."""
     permit(by, "conduct.decide_appeal", review.place_id, review.path)
     require(review.state == "appealed", WRONG_STATE)
     reason = _fit(reason)
     office = _office_of(by, review, now)
     _write(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
     journal.apply_transition(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
-    if uphold and review.kind == "question":  # nobody could answer it meanwhile
+    if uphold and review.kind == "question":  # it could not be answered while hidden
         review.due_at = due_after(now, cycles.pack_of(review.place_id).answer_days)
     notifications.to(
         [review.author_id], notifications.RESTORED if uphold else notifications.CONFIRMED, review, now
@@ -172,7 +184,10 @@ def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now
 
 
 def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> str:
-    """What hidden words said, for those who decide on them and for auditors within their term: journalled, counted."""
+    """Return a hidden contribution's text, recording the viewing in the audit trail and the public count.
+
+    Raises `Refused` (403) unless `may_read` allows it.
+    """
     permit(by, "conduct.read_hidden", review.place_id, review.path)
     require(review.state in rules.HIDING, WRONG_STATE)
     reason = _fit(reason)
@@ -183,7 +198,10 @@ def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> s
 
 
 def close(by: Actor, review: WordsReview, now: datetime) -> None:
-    """Nobody appealed in time: the words stay hidden. Lost days are made up for first. The clock."""
+    """Confirm the hiding once the appeal period has expired; run by the scheduler.
+
+    If downtime or a holiday change cost the author days, extend the deadline and notify them instead.
+    """
     permit(by, "conduct.close", review.place_id, review.path)
     require(review.state == "hidden", WRONG_STATE)
     since = review.state_since
@@ -198,7 +216,7 @@ def close(by: Actor, review: WordsReview, now: datetime) -> None:
 
 
 def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
-    """Not decided in time: disclosed with the office that let it lie, and handed to the next. The clock."""
+    """Publish that a review missed its deadline and escalate it to the next role, if any; run by the scheduler."""
     permit(by, "conduct.note_overdue", review.place_id, review.path)
     require(review.state in ("open", "appealed") and review.due_at <= now, rules.NOT_OVERDUE)
     office, until = review.office, review.due_at
@@ -212,7 +230,7 @@ def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
 
 
 def may_decide(by: Actor, review: WordsReview, now: datetime) -> bool:
-    """Whether it is somebody's to decide now: they hold the office it lies with, and nothing keeps them apart."""
+    """Return whether `by` holds the role assigned to the review and is not recused from it."""
     if not by.holds(frozenset({review.office}), review.path):
         return False
     return by.id not in _deciders(review, queries.said(review.kind, review.said_id), now).apart
@@ -230,7 +248,7 @@ def _deciders(review: WordsReview, said: rules.ContributionText, now: datetime) 
 
 
 def may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
-    """Whether hidden words are somebody's to look at: who decided or decides on them, an auditor during an audit."""
+    """Return whether `by` may view the hidden text: a past or current decider, or an auditor during an audit."""
     if by.holds(frozenset({"auditor"}), review.path):
         return bool(conduct_hooks.check_audit_covers_place(by, review.path, now))
     decided = {row.by_id for row in queries.decisions(review.id).values()}

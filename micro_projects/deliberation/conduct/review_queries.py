@@ -1,4 +1,4 @@
-"""Reading reported words: a review with all that belongs to it, what waits with whom, who may decide."""
+"""Queries on moderation reviews: their reports, decisions and appeals, and who may decide them."""
 
 from __future__ import annotations
 
@@ -29,19 +29,19 @@ from micro_projects.kernel.text import clean_line
 
 
 def words(token: str) -> tuple[Contribution, ContributionText]:
-    """A contribution and what it says; refused (404) when there is none."""
+    """Return the contribution with this URL token and its text. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.scalar(select(Contribution).where(Contribution.token == token)), NO_WORDS)
     return row, said(row.kind, row.said_id)
 
 
 def said(kind: str, said_id: int) -> ContributionText:
-    """What a contribution says, from the package in which it was said."""
+    """Fetch a contribution's text, author and location from its owning package. Raises `Refused` (404) if missing."""
     told: dict[int, ContributionText] = conduct_hooks.get_contributions(kind, [said_id])
     return require_found(told.get(said_id), NO_WORDS)
 
 
 def photo(kind: str, said_id: int) -> File | None:
-    """The photo that came with a contribution, and is hidden with it."""
+    """Return the photo attached to a contribution (it is hidden along with the text), or None."""
     return (
         conduct_hooks.get_contribution_photo(kind, said_id)
         if conduct_hooks.get_contribution_photo.is_implemented(kind)
@@ -50,7 +50,10 @@ def photo(kind: str, said_id: int) -> File | None:
 
 
 def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
-    """Beside how the words read now: what was reported, and what else of them is still shown. Oldest first."""
+    """Return a contribution's earlier texts that were reported or are still displayed, oldest first.
+
+    Texts contained in the current one, `now_said`, are left out.
+    """
     if now_said.edition == 1 or not conduct_hooks.list_contribution_versions.is_implemented(review.kind):
         return []
     texts = [
@@ -66,76 +69,77 @@ def _on_card(review: WordsReview) -> list[str]:
 
 
 def in_all(review: WordsReview, now_said: ContributionText) -> ContributionText:
-    """The words with those earlier ones before them."""
+    """Return `now_said` with the contribution's earlier texts (see `earlier`) prepended to its text."""
     return now_said._replace(text="\n\n".join([*earlier(review, now_said), now_said.text]))
 
 
 def review(token: str) -> WordsReview:
-    """The review of an address; refused (404) when there is none."""
+    """Return the review with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(WordsReview).where(WordsReview.token == token)), NO_REVIEW)
 
 
 def by_id(review_id: int) -> WordsReview:
-    """A review, for the clock."""
+    """Return the review with this primary key, which must exist."""
     return db.session.get_one(WordsReview, review_id)
 
 
 def of_words(kind: str, said_id: int) -> WordsReview | None:
-    """The newest review of words."""
+    """Return a contribution's most recent review, or None if it was never reported."""
     query = select(WordsReview).where(WordsReview.kind == kind, WordsReview.said_id == said_id)
     return db.session.scalar(query.order_by(WordsReview.id.desc()).limit(1))
 
 
 def my_report(review_id: int, person_id: int | None) -> Report | None:
-    """Somebody's own report in a review."""
+    """Return the report that a person filed in a review, or None."""
     query = select(Report).where(Report.review_id == review_id, Report.reporter_id == person_id)
     return db.session.scalar(query)
 
 
 def reports(review_id: int) -> Sequence[Report]:
-    """What was reported, oldest first."""
+    """Return up to `MOST` of a review's reports, oldest first."""
     query = select(Report).where(Report.review_id == review_id)
     return db.session.scalars(query.order_by(Report.id).limit(MOST)).all()
 
 
 def newest_reports(person_id: int, most: int) -> list[datetime]:
-    """When somebody last reported something, newest first."""
+    """Return the times of a person's latest `most` reports, newest first."""
     query = select(Report.at).where(Report.reporter_id == person_id)
     return list(db.session.scalars(query.order_by(Report.at.desc()).limit(most)))
 
 
 def reporters(review_id: int) -> set[int]:
-    """Who reported: for the guard, never shown."""
+    """Return the person ids of a review's reporters. They must never be displayed."""
     return set(db.session.scalars(select(Report.reporter_id).where(Report.review_id == review_id)))
 
 
 def decisions(review_id: int) -> dict[bool, WordsDecision]:
-    """What was decided, by whether it was on appeal."""
+    """Return a review's decisions: key False holds the initial decision, key True the decision on appeal."""
     rows = db.session.scalars(select(WordsDecision).where(WordsDecision.review_id == review_id))
     return {row.on_appeal: row for row in rows}
 
 
 def appeal(review_id: int) -> WordsAppeal | None:
-    """The author's appeal."""
+    """Return the author's appeal in a review, or None."""
     return db.session.get(WordsAppeal, review_id)
 
 
 @dataclass(frozen=True, slots=True)
 class Deciders:
-    """Who holds each office over a place, and who of them has to do with the words."""
+    """Person ids holding each moderation role over an area (`holders`), and those recused from a review (`apart`)."""
 
     holders: Mapping[str, frozenset[int]]
     apart: frozenset[int]
 
     def office(self, after: str = "") -> str:
-        """The first office (later than `after`) with somebody who may decide."""
+        """Return the first role after `after` that has a non-recused holder, or the last role if none has."""
         return rules.falls_to(self.holders, self.apart, after)
 
 
 def deciders(path: str, said: ContributionText, also: Sequence[int], now: datetime) -> Deciders:
-    """Who may decide on words: nobody of an office whose holder wrote them or is spoken of, and not `also`.
+    """Return the holders of each moderation role over `path`, and who is recused from deciding on `said`.
 
-    `also` are those who reported the words or have decided on them: they step aside, not their office.
+    An entire role is recused if one of its holders wrote the text or is named in it. The people in `also`
+    (reporters and earlier deciders) are recused individually.
     """
     holders = people.holders(path, now, rules.CHAIN)
     by_office = {
@@ -150,7 +154,10 @@ def deciders(path: str, said: ContributionText, also: Sequence[int], now: dateti
 
 
 def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_queries.Quoted]:
-    """Where hidden words stand in the log, quoted before, when they were hidden on a ground for withholding them."""
+    """Return the places where the public log still quotes a hidden contribution.
+
+    The list is empty unless the contribution is hidden on a ground that also allows redaction.
+    """
     if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
         return []
     copies = [words, *_on_card(review)]
@@ -161,7 +168,10 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
 
 
 def waiting_below(actor: Actor) -> list[WordsReview]:
-    """Reviews that lie with an office somebody holds, but for what they wrote, reported or have decided on."""
+    """Return the undecided reviews assigned to the actor's roles, earliest deadline first.
+
+    Excludes those where the actor is the author, a reporter or an earlier decider.
+    """
     holdings = [h for h in actor.holdings if h.role in rules.CHAIN]
     if not holdings:
         return []
@@ -181,6 +191,6 @@ def waiting_below(actor: Actor) -> list[WordsReview]:
 
 
 def over(states: Sequence[str], now: datetime) -> list[WordsReview]:
-    """Reviews whose present state should have ended: for the clock."""
+    """Return the reviews in one of `states` whose deadline has passed, earliest first."""
     query = select(WordsReview).where(WordsReview.state.in_(states), WordsReview.due_at <= now)
     return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id)))

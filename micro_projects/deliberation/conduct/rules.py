@@ -1,4 +1,4 @@
-"""How what people say is kept decent: limits, grounds of a report, who decides; pure."""
+"""Pure moderation rules: rate limit, grounds for reports, the review state machine and who decides."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 HOUR = timedelta(hours=1)
 LONGEST = 500
-"""Of a report, a decision's reason, an appeal."""
+"""Maximum characters in a report, a decision's reason or an appeal."""
 KINDS = {
     "comment": N_("评论"),
     "question": N_("提问"),
@@ -20,28 +20,28 @@ KINDS = {
     "matter": N_("反映的问题"),
     "impression": N_("使用感受"),
 }
-"""What people may say somewhere, and have hidden."""
+"""Kinds of contribution that can be reported and hidden, with their labels."""
 GROUNDS = {
     "personal": N_("公开了别人的个人信息"),
     "insult": N_("辱骂、攻击他人"),
     "advertising": N_("广告，或与议题无关"),
     "unlawful": N_("违反法律法规"),
 }
-"""Why words may be reported and hidden; being wrong or unwelcome is none."""
+"""Grounds for reporting and hiding. Being mistaken or unwelcome is deliberately not one."""
 WITHHELD_FOR = ("personal", "unlawful")
-"""The grounds for which what was disclosed may be withheld too."""
+"""Grounds that also allow redacting the public log."""
 QUOTED_IN = ("notice.D2", "conversation.closed")
-"""The kinds of disclosure that repeat what people said."""
+"""Kinds of public log entry that quote contributions."""
 OFFICES = {
     "moderator": N_("召集人"),
     "affairs": N_("居务监督委员会"),
     "officer": N_("街道专员"),
     "district": N_("区专员"),
 }
-"""Who decides on reported words, first to last; an appeal goes to a later one than decided."""
+"""Roles that decide reports, in escalation order. An appeal goes to a later role than the one that decided."""
 CHAIN = tuple(OFFICES)
 HIDING = ("hidden", "appealed", "confirmed")
-"""States of a review in which the words are not shown."""
+"""Review states in which the contribution is hidden."""
 
 MACHINE = Machine(
     "words_review",
@@ -49,7 +49,7 @@ MACHINE = Machine(
         step("open", "keep", "kept", " ".join(CHAIN), "conduct"),
         step("open", "hide", "hidden", " ".join(CHAIN), "conduct"),
         step("hidden", "appeal", "appealed", "resident worker", "conduct"),
-        # not appealed in time: it stays as it was decided
+        # The appeal period expired, so the decision becomes final.
         step("hidden", "close", "confirmed", CLOCK, "conduct"),
         step("appealed", "confirm", "confirmed", "affairs officer district", "conduct"),
         step("appealed", "restore", "restored", "affairs officer district", "conduct"),
@@ -100,20 +100,20 @@ NOT_OVERDUE = Refusal("review_not_overdue", N_("这次举报还在处理期限�
 
 
 class ContributionText(NamedTuple):
-    """Something said, as the package in which it was said answers (call ``said``)."""
+    """A contribution's author, text and location, as returned by the `get_contributions` hook."""
 
     author_id: int
     text: str
-    """As it reads now."""
+    """The current text."""
     url: str
     place_id: int
     path: str
     edition: int = 1
-    """Which of its texts that is."""
+    """Version number of the current text, from 1."""
 
 
 class Hidden(NamedTuple):
-    """Why words are not shown, by which office, when, and in which review."""
+    """Details of a hidden contribution: the review's token, the ground and reason, and which role hid it when."""
 
     token: str
     ground: str
@@ -126,35 +126,41 @@ class Hidden(NamedTuple):
 
     @property
     def ground_word(self) -> str:
-        """The ground as a message id."""
+        """The ground's label, as an untranslated message id."""
         return GROUNDS[self.ground]
 
     @property
     def office_word(self) -> str:
-        """The office as a message id."""
+        """The deciding role's label, as an untranslated message id."""
         return OFFICES[self.office]
 
 
 def possible_again(newest: Sequence[datetime], most: int, now: datetime) -> datetime | None:
-    """When somebody who said `newest` (newest first) may say more; None: now, fewer than `most` in an hour."""
+    """Return when a limit of `most` per hour next allows a post, or None if it does now.
+
+    `newest` holds the times of the person's previous posts, newest first.
+    """
     recent = [at for at in newest if at > now - HOUR]
     return recent[most - 1] + HOUR if len(recent) >= most else None
 
 
 def concerned(words: str, names: Collection[str]) -> bool:
-    """Whether words are about one of these people: a name as it stands in public is in them."""
+    """Return whether the text contains any of these public names, ignoring one-character names."""
     return any(len(name) > 1 and name in words for name in names)
 
 
 def about_office(words: str, office: str) -> bool:
-    """Whether words speak of the office itself; only the convener's, since residents decide under its eyes."""
+    """Return whether the text mentions the role by title.
+
+    Applies only to the moderator, who oversees deliberation.
+    """
     return office == "moderator" and OFFICES["moderator"] in words
 
 
 def falls_to(holders: Mapping[str, Collection[int]], apart: Collection[int], after: str = "") -> str:
-    """The first office (later than `after`) of which somebody may decide: holders by office, less those `apart`.
+    """Return the first role after `after` with a holder who is not in `apart`, the set of recused person ids.
 
-    When none is left it is the last one: shown publicly as waiting with the district.
+    Falls back to the last role, so the review is shown publicly as waiting for the district.
     """
     chain = CHAIN[CHAIN.index(after) + 1 :] if after else CHAIN
     free = [office for office in chain if set(holders.get(office, ())) - set(apart)]

@@ -1,4 +1,4 @@
-"""Reporting words, the review of them, and the public count of what was hidden."""
+"""Pages for reporting a contribution, reviewing it, and the public moderation statistics."""
 
 from __future__ import annotations
 
@@ -37,20 +37,20 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
-# -- reporting -------------------------------------------------------------------------------------------
+# Reporting
 
 
 @bp.get("/words/<token>/report")
 @allow("conduct.report")
 def report(token: str) -> Any:
-    """The words and the form."""
+    """Show a contribution with the form for reporting it."""
     return _report_page(token, ReportForm())
 
 
 @bp.post("/words/<token>/report")
 @allow("conduct.report")
 def report_post(token: str) -> Any:
-    """Report them."""
+    """Submit a report of a contribution."""
     form = ReportForm()
 
     def do(at: datetime) -> None:
@@ -87,13 +87,13 @@ def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     )
 
 
-# -- the review ------------------------------------------------------------------------------------------
+# Reviews
 
 
 @bp.get("/words/reviews/<token>")
 @allow("conduct.read")
 def review(token: str) -> Any:
-    """What was decided on words and why; for those who decide, what was reported and the form."""
+    """Show a review's decisions and reasons; deciders also see the reports and the decision form."""
     return _review_page(queries.review(token))
 
 
@@ -111,7 +111,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     record_version(said.edition)
     reads = review.state in rules.HIDING and may(actor, "conduct.read_hidden", review.place_id, review.path)
     withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
-    # words that were kept can be changed, and hidden by a later review
+    # A kept contribution can be edited and then hidden by a later review.
     hiding = review.state in rules.HIDING or (works and bool(hidden_of({review.kind: [review.said_id]})))
     sees = words is not None or (author if hiding else works)
     photo = queries.photo(review.kind, review.said_id) if sees else None
@@ -132,7 +132,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         first=decisions.get(False),
         second=decisions.get(True),
         appeal=queries.appeal(review.id),
-        # whoever is spoken of, wrote the words or reads for another office learns nothing of who reported
+        # Only those handling the review see the reports, which could identify a reporter.
         reports=queries.reports(review.id) if handles else [],
         handles=handles,
         works=works,
@@ -169,7 +169,9 @@ def _sure(actor: Actor | None) -> Actor:
 def _step(
     token: str, name: str, form: Any, do: Callable[[WordsReview, datetime], object], within: Within
 ) -> Any:
-    """One step of a review, answered on its page."""
+    """Handle a review form: run `do` in the `within` transaction and redirect, or redisplay form `name` with
+    errors.
+    """
     row = queries.review(token)
     return handle_form(
         form,
@@ -183,7 +185,7 @@ def _step(
 @bp.post("/words/reviews/<token>/decide")
 @allow("conduct.decide")
 def decide(token: str) -> Any:
-    """Hide the words or keep them."""
+    """Submit the decision to hide or keep a reported contribution."""
     form = DecideForm()
 
     def do(row: WordsReview, at: datetime) -> None:
@@ -197,7 +199,7 @@ def decide(token: str) -> Any:
 @bp.post("/words/reviews/<token>/appeal")
 @allow("conduct.appeal")
 def appeal(token: str) -> Any:
-    """The author appeals."""
+    """Submit the author's appeal against hiding."""
     form = AppealForm()
     return _step(
         token,
@@ -211,7 +213,7 @@ def appeal(token: str) -> Any:
 @bp.post("/words/reviews/<token>/decide-appeal")
 @allow("conduct.decide_appeal")
 def decide_appeal(token: str) -> Any:
-    """Show the words again, or not."""
+    """Submit the decision on an appeal: restore the contribution or leave it hidden."""
     form = DecideAppealForm()
 
     def do(row: WordsReview, at: datetime) -> None:
@@ -223,7 +225,7 @@ def decide_appeal(token: str) -> Any:
 @bp.post("/words/reviews/<token>/words")
 @allow("conduct.read_hidden")
 def read_hidden(token: str) -> Any:
-    """Look at hidden words: journalled and counted."""
+    """Show hidden text to an authorised reader, recording the viewing in the audit trail and the public count."""
     form, row = ReadForm(), queries.review(token)
     return handle_form(
         form,
@@ -234,13 +236,13 @@ def read_hidden(token: str) -> Any:
     )
 
 
-# -- for everybody ---------------------------------------------------------------------------------------
+# Public statistics
 
 
 @bp.get("/c/<place>/words")
 @allow("conduct.read")
 def public(place: str) -> Any:
-    """How much was said, reported, hidden and shown again, by ground and by month; what was hidden and why."""
+    """Show a community's moderation statistics and the paginated list of hiding decisions."""
     community, at = places.community(place), now()
     by_month = public_queries.months(community.id)
     rows = public_queries.listed(community.id, paging.after_id(), paging.SIZE + 1)
@@ -258,7 +260,7 @@ def public(place: str) -> Any:
 @bp.get("/c/<place>/words.json")
 @allow("conduct.read")
 def public_json(place: str) -> Any:
-    """The same for programs."""
+    """Return a community's moderation statistics as JSON."""
     community, at = places.community(place), now()
     told = public_queries.as_json(
         public_queries.months(community.id), public_queries.waiting(community.id, at)

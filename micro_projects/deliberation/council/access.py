@@ -1,4 +1,4 @@
-"""Who may do what in the residents' council."""
+"""Permissions for the residents' council."""
 
 from micro_projects.deliberation.council.seats.access import ACTS as OF_SEATS
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
@@ -7,7 +7,7 @@ ACTS = {
     **OF_SEATS,
     "council.read": ANYONE,
     "session.read": ANYONE,
-    # an officer convenes a third session, or when a required one is overdue
+    # An officer convenes a third attempt, or a petitioned session that is overdue.
     "session.convene": role("moderator", "officer"),
     "session.supplement": role("moderator", "officer"),
     "session.cancel": role("moderator"),
@@ -49,7 +49,7 @@ ACTS = {
     "motion.record_vote": role("moderator"),
     "motion.pass_over": role("moderator"),
     "motion.give_slip": role("moderator"),
-    # a code on paper, typed on the shared tablet: nobody is signed in there
+    # The member types a printed code on a shared tablet, where nobody is signed in.
     "motion.vote_by_slip": ANYONE,
     "motion.call_off": role("moderator"),
     "motion.declare": role("moderator"),

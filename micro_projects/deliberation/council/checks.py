@@ -1,4 +1,4 @@
-"""Invariant 7 on the data: no vote without quorum, no recused member's vote counted, no result typed."""
+"""Integrity checks for invariant 7: no vote without quorum, no recused vote counted, no result entered by hand."""
 
 from __future__ import annotations
 
@@ -41,11 +41,14 @@ BY_MOTION = (
     "proposal.ask_district",
     "round.adopt",
 )
-"""What happens only as the consequence of a motion."""
+"""Audit trail actions that may happen only as the result of a motion."""
 
 
 def results() -> Iterator[Finding]:
-    """Every declared result is what its votes, its head count and the majority say: the session's or its subject's."""
+    """Yield a finding for each declared result that contradicts its votes, the required majority or the quorum.
+
+    The majority may be that of the session or that of the cycle to which the motion's subject belongs.
+    """
     cast = [
         case((Motion.form == "secret", _count_of(SecretBallot, choice)), else_=_count_of(CouncilVote, choice))
         for choice in rules.VOTES
@@ -84,7 +87,7 @@ def _count_of(table: Any, choice: str) -> Any:
 
 
 def recused_votes() -> Iterator[Finding]:
-    """No member voted on what they were recused from. What was declared before they stood aside stands."""
+    """Yield a finding for each vote cast by a member who was recused before the result was declared."""
     query = (
         select(SubjectRow.code, Motion.number)
         .join(CouncilVote, CouncilVote.motion_id == Motion.id)
@@ -97,12 +100,12 @@ def recused_votes() -> Iterator[Finding]:
 
 
 def _before_the_result() -> ColumnElement[bool]:
-    """A member may stand aside when one part of an item is decided: that result stands, the next goes without them."""
+    """Build the SQL condition that a recusal precedes the motion's result; results declared earlier stay valid."""
     return or_(Motion.declared_at.is_(None), Recusal.at < Motion.declared_at)
 
 
 def openings() -> Iterator[Finding]:
-    """No session was opened without a head count that met the quorum."""
+    """Yield a finding for each session opened without a head count that met the quorum."""
     counted = exists().where(
         QuorumCheck.session_id == CouncilSession.id,
         QuorumCheck.occasion == "opening",
@@ -118,7 +121,7 @@ def openings() -> Iterator[Finding]:
 
 
 def present() -> Iterator[Finding]:
-    """Every vote is that of somebody who had come and not left when it was cast."""
+    """Yield a finding for each vote cast by a member who was not present at the time."""
     here = exists().where(
         Attendance.session_id == Motion.session_id,
         Attendance.person_id == CouncilVote.person_id,
@@ -136,7 +139,7 @@ def present() -> Iterator[Finding]:
 
 
 def head_counts() -> Iterator[Finding]:
-    """At each call of the roll, each declaration, and at closing heads were counted, and were enough."""
+    """Yield a finding wherever a vote was called or declared, or a session closed, without a quorate head count."""
     for occasion in ("call", "declaration"):
         counted = exists().where(
             QuorumCheck.session_id == Motion.session_id,
@@ -163,7 +166,9 @@ def head_counts() -> Iterator[Finding]:
 
 
 def nothing_typed() -> Iterator[Finding]:
-    """What only the council may decide happened in the instant in which a motion about it was declared."""
+    """Yield a finding for each council-only action (`BY_MOTION`) not recorded at the same instant as a motion on
+    it.
+    """
     moved = aliased(JournalEntry)
     decided = exists().where(
         AgendaItem.subject_id == JournalEntry.subject_id,
@@ -178,7 +183,11 @@ def nothing_typed() -> Iterator[Finding]:
 
 
 def secret_votes() -> Iterator[Finding]:
-    """Of each secret vote that was declared as many ballots as marks; nothing sealed is left of one that is over."""
+    """Yield a finding for each inconsistent secret vote.
+
+    A declared vote must have one ballot per voter, an undeclared one no opened ballots, and a finished one no
+    sealed data left.
+    """
     ballots = select(func.count()).where(SecretBallot.motion_id == Motion.id).scalar_subquery()
     marks = select(func.count()).where(SecretMark.motion_id == Motion.id).scalar_subquery()
     sealed = exists().where(SecretSealed.motion_id == Motion.id)
@@ -200,7 +209,9 @@ def secret_votes() -> Iterator[Finding]:
 
 
 def secret_by_right() -> Iterator[Finding]:
-    """Nobody who stood aside, or whom the motion was about, is in a register; what is public is voted by name."""
+    """Yield a finding for each secret vote that included a recused member or the motion's target, or had to be by
+    name.
+    """
     recused = exists().where(
         Recusal.item_id == Motion.item_id, Recusal.person_id == SecretMark.person_id, _before_the_result()
     )

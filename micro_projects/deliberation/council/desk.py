@@ -1,4 +1,4 @@
-"""The council's part of each role's work list: three statements; for a moderator also what waits for a session."""
+"""The council's task list entries. Runs three queries, plus those for due motions if the user is a moderator."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ OFFICE = N_("会议%(session)s交街道决定的一项：请决定")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for `actor` in the councils of their places."""
+    """Return the actor's council tasks: sessions, minutes, petitions and motions referred to the sub-district."""
     roles = actor.roles
     if not roles & {"moderator", "council_member", "officer", "district", "worker", "affairs"}:
         return []
@@ -63,9 +63,10 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
-    """What is on no agenda yet; and what is on that of a session after its time, while that can be moved.
+    """Return a moderator's tasks to convene a session for due motions, or to move one set after a motion's
+    deadline.
 
-    Either is due as many days before the time to vote ends as a session is called ahead.
+    Each task is due one notice period before the motion's deadline.
     """
     listed, items, waiting = queries.live_items(holding.place_id, now), [], []
     dues = undecided(holding.place_id, now)

@@ -1,4 +1,4 @@
-"""Reading what waits on desks."""
+"""Queries behind the council's task list entries."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from micro_projects.web.formatting import ZONE
 
 @unpacks_until("must_sign")
 class SessionLine(NamedTuple):
-    """A session that is not over, as a desk needs it."""
+    """Summary of an unfinished session, for building a user's task list."""
 
     code: str
     state: str
@@ -53,19 +53,19 @@ class SessionLine(NamedTuple):
     apologies: int = 0
     path: str = ""
     entered: bool | None = None
-    """Whether this person has entered the number of its lot; the second time it is somebody else."""
+    """Whether this user made the first entry of the random draw's number; another person must make the second."""
     called: bool = True
-    """Whether a member is called to it: to a committee's only its own are."""
+    """Whether this member is invited; a committee session invites only the committee's members."""
 
     @property
     def too_few(self) -> bool:
-        """Whether there will be no quorum even when everybody comes who sent no apologies."""
+        """Whether apologies for absence already make a quorum impossible for this convened session."""
         count = head_count(self.members - self.apologies, self.members, share(self.quorum), third=self.third)
         return self.state == "convened" and self.apologies > 0 and not count.met
 
 
 def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
-    """Sessions of the actor's places that wait for somebody; members as of a day."""
+    """Return the unfinished sessions in the actor's areas, by start time, counting members as of the date `on`."""
     return [
         SessionLine(*row)
         for row in db.session.execute(*_sessions(actor, on or now().astimezone(ZONE).date()))
@@ -120,7 +120,7 @@ def _sessions(actor: Actor, on: date) -> Executable:
 
 
 def _must_sign(actor: Actor) -> ColumnElement[bool]:
-    """A signer who has not signed, or not since a correction was accepted."""
+    """Build the SQL condition that the actor must sign the minutes, or sign again after an accepted correction."""
     corrected = exists().where(
         Suggestion.session_id == Signature.session_id,
         Suggestion.state == "accepted",
@@ -139,7 +139,7 @@ def _must_sign(actor: Actor) -> ColumnElement[bool]:
 
 
 def _members(on: date) -> ScalarSelect[int]:
-    """How many the council has on a day."""
+    """Build a subquery counting the council's members on a date."""
     return (
         select(func.count(func.distinct(RoleHolding.person_id)))
         .where(
@@ -151,7 +151,7 @@ def _members(on: date) -> ScalarSelect[int]:
 
 
 def _apologies(on: date) -> ScalarSelect[int]:
-    """Of those members."""
+    """Build a subquery counting a full council session's apologies from members in office on a date."""
     sits = exists().where(
         RoleHolding.person_id == Apology.person_id, RoleHolding.role == "council_member", in_force(on)
     )
@@ -166,13 +166,13 @@ def _apologies(on: date) -> ScalarSelect[int]:
 
 
 def _mine(path: InstrumentedAttribute[str], actor: Actor) -> ColumnElement[bool]:
-    """Whether a path lies in or below a place where the actor holds a role."""
+    """Build the SQL condition that `path` is in or below an area where the actor holds a role."""
     return in_or_below(path, (h.path for h in actor.holdings))
 
 
 @unpacks_until("signed")
 class RequirementLine(NamedTuple):
-    """A requirement that waits for signatures or a session."""
+    """Summary of a petition to convene a session that is collecting signatures or awaiting the session."""
 
     place: str
     topic: str
@@ -185,7 +185,7 @@ class RequirementLine(NamedTuple):
 
 
 def requirements(actor: Actor) -> Sequence[RequirementLine]:
-    """Requirements of the actor's places that wait."""
+    """Return the petitions to convene a session that are open or unmet in the actor's areas."""
     return [RequirementLine(*row) for row in db.session.execute(*_requirements(actor))]
 
 
@@ -216,14 +216,14 @@ def _requirements(actor: Actor) -> Executable:
 
 
 class PassedOn(NamedTuple):
-    """A motion that waits for the sub-district."""
+    """Session code and deadline of a motion referred to the sub-district."""
 
     code: str
     due_at: datetime | None
 
 
 def passed_on(actor: Actor, at: datetime | None = None) -> Sequence[PassedOn]:
-    """Motions of the actor's places that wait for an officer, but for those that are another's to decide."""
+    """Return the motions referred to the sub-district in the actor's areas, except those the actor is recused from."""
     rows = db.session.execute(*_passed_on(actor)).all()
     barred = barred_choices(actor, [motion_id for *_, motion_id, maybe in rows if maybe], at or now())
     return [PassedOn(code, due_at) for code, due_at, motion_id, _ in rows if motion_id not in barred]
@@ -231,7 +231,9 @@ def passed_on(actor: Actor, at: datetime | None = None) -> Sequence[PassedOn]:
 
 @built_once
 def _passed_on(actor: Actor) -> Executable:
-    """With whether the actor may have to do with it: only of those more is asked."""
+    """Build the query for referred motions, flagging those that need a closer conflict-of-interest check for the
+    actor.
+    """
     declared = exists().where(
         Interest.place_id == SubjectRow.place_id,
         or_(Interest.person_id == actor.person_id, Interest.kin_id == actor.person_id),

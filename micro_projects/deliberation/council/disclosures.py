@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that the council writes."""
 
 from __future__ import annotations
 
@@ -104,4 +104,4 @@ CODES = {
     "session.kind": {"ordinary": N_("例行召集"), "third": N_("两次不足法定人数后由街道召集")},
     "session.state": {"open": N_("待处理"), "accepted": N_("已采纳"), "rejected": N_("不成立")},
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in these entries' facts, by fact key (see `kernel.disclosure.Codes`)."""

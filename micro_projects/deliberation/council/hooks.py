@@ -1,4 +1,4 @@
-"""What the council answers to other packages, and what it hears from them."""
+"""The council's hook implementations and event listeners."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ from micro_projects.web.formatting import ZONE
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A session as others speak of it."""
+    """Return the display title and URL of each session, keyed by id."""
     rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids)))
     return {r[0]: Described(_("议事会会议%(code)s", code=r[1]), f"/sessions/{r[1]}") for r in rows}
 
 
 def committee_described(ids: Sequence[int]) -> dict[int, Described]:
-    """A standing committee as others speak of it."""
+    """Return the display title and URL of each standing committee, keyed by id."""
     rows = db.session.execute(
         select(SubjectRow.id, SubjectRow.code, Place.code)
         .join(Place, Place.id == SubjectRow.place_id)
@@ -54,32 +54,34 @@ def committee_described(ids: Sequence[int]) -> dict[int, Described]:
 
 
 def interested(subject_id: int) -> set[int]:
-    """Nobody has a private interest in a session as such."""
+    """Return an empty set: nobody has a personal interest in a session or committee itself."""
     return set()
 
 
 def panel_members(place_id: int, now: datetime | None = None) -> list[int]:
-    """Council members in office: who may be drawn into a panel. `now` defaults to the clock's time."""
+    """Return the person ids of council members in office at `now` (default: the present), for drawing a panel."""
     today = (now or door_now()).astimezone(ZONE).date()
     return [m.person_id for m in queries.members(place_id, today)]
 
 
 def being_voted_on(ids: Sequence[int]) -> bool:
-    """Whether the council is voting, just now, on a motion about one of these."""
+    """Return whether a council vote is in progress on any of these subject ids."""
     query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
     query = query.where(Motion.state == "voting", AgendaItem.subject_id.in_(ids))
     return db.session.scalar(query.limit(1)) is not None
 
 
 def decided_in_office(subject_id: int, now: datetime) -> bool:
-    """Whether it is the sub-district that decides a motion about it in this act, in the council's place."""
+    """Return whether the sub-district decided a motion on the subject at the instant `now`, in place of the
+    council.
+    """
     query = select(Motion.id).join(AgendaItem, AgendaItem.id == Motion.item_id)
     query = query.where(AgendaItem.subject_id == subject_id, Motion.state.in_(("granted", "denied")))
     return db.session.scalar(query.where(Motion.state_since == now).limit(1)) is not None
 
 
 def minuted_elsewhere(subject: IsSubject) -> bool:
-    """Whether the session that has it before it just now belongs to another cycle."""
+    """Return whether the subject is on the agenda of an open session that belongs to a different cycle."""
     query = select(AgendaItem.id).join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
     query = query.join(SubjectRow, SubjectRow.id == CouncilSession.id).where(
         AgendaItem.subject_id == subject.id,
@@ -90,24 +92,26 @@ def minuted_elsewhere(subject: IsSubject) -> bool:
 
 
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
-    """The procedure of a session was objected to, rightly: its results are void, its items due again."""
+    """Void a session's results when a procedural objection to it is upheld, making its items due again."""
     if outcome == "procedure":
         vote_effects.void_session(by, subject_id, now)
 
 
 def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime) -> None:
-    """Proposals returned to deliberation (D2 upheld): what the council decided about them is void."""
+    """Void the council's decisions on proposals that were returned to deliberation by an upheld D2 objection."""
     if act == "return":
         decisions_void(proposals, by, now)
 
 
 def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
-    """The same of proposals that stay where they are."""
+    """Void the council's decisions on these proposals, without changing the proposals' state."""
     vote_effects.void_about_each(by, [one.id for one in proposals], now)
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Until the minutes stand, or their signers are drawn anew."""
+    """Build the SQL condition that a draw of signers is still needed: it is the current draw of minutes not yet
+    final.
+    """
     return exists().where(
         Minutes.session_id == Lot.subject_id, Minutes.lot_id == Lot.id, Minutes.stood_at.is_(None)
     )

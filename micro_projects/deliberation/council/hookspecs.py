@@ -19,4 +19,4 @@ def get_motion_amounts(subject_ids: Sequence[int], /) -> dict[int, Money]:
 
 @KindHook
 def list_involved_firms(subject_id: int, /) -> set[str]:
-    """Return the credit codes of firms whose staff must recuse themselves."""
+    """Return the credit codes of contractors whose staff must recuse themselves."""

@@ -1,4 +1,4 @@
-"""What the clock does for the council: adjourns what nobody opened or closed, minutes' and requirements' deadlines."""
+"""Scheduled jobs for the council: adjourn stalled sessions, enforce deadlines and destroy leftover vote keys."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
-    """Sessions a day after their time, neither opened nor closed."""
+    """Yield a job for each session still unfinished a day after it opened or was due to start."""
     for session in queries.live_since(now - rules.FORGOTTEN):
         since = session.opened_at or session.starts_at
         yield Due(f"{session.id}", since + rules.FORGOTTEN)
 
 
 def adjourn(due: Due, now: datetime) -> None:
-    """Adjourn one."""
+    """Adjourn the abandoned session named by `due`."""
     session = db.session.get_one(CouncilSession, int(due.key))
     since = session.opened_at or session.starts_at
     require_due(session.state in queries.LIVE and since + rules.FORGOTTEN <= now)
@@ -37,7 +37,7 @@ def adjourn(due: Due, now: datetime) -> None:
 
 
 def unrecalled(now: datetime) -> Iterator[Due]:
-    """Open sessions whose quorum was lost and not found again in time."""
+    """Yield a job for each open session that lost its quorum and did not regain it within the recall period."""
     for session in live_queries.without_quorum():
         assert session.quorum_lost_at is not None
         due = session.quorum_lost_at + timedelta(minutes=session.recall_minutes)
@@ -46,19 +46,19 @@ def unrecalled(now: datetime) -> Iterator[Due]:
 
 
 def adjourn_unrecalled(due: Due, now: datetime) -> None:
-    """Adjourn one."""
+    """Adjourn the session named by `due`, which did not regain its quorum in time."""
     session_id = int(due.key.split(":")[0])
     actions.adjourn_unrecalled(CLOCK_ACTOR, db.session.get_one(CouncilSession, session_id), now)
 
 
 def unsigned(now: datetime) -> Iterator[Due]:
-    """Minutes whose deadline has passed without all signatures."""
+    """Yield a job for each set of minutes still missing signatures at its deadline."""
     for minutes in queries.minutes_due(now):
         yield Due(f"{minutes.session_id}:{minutes.round}", minutes.due_at)
 
 
 def minutes_deadline(due: Due, now: datetime) -> None:
-    """Redraw the signers once, then let the minutes stand with that reservation."""
+    """Handle a missed signing deadline: redraw the signers the first time, then finalise the minutes as unsigned."""
     session = db.session.get_one(CouncilSession, int(due.key.split(":")[0]))
     minutes = minutes_actions.minutes_of(session)
     require_due(minutes.stood_at is None and minutes.due_at == due.due_at)
@@ -66,32 +66,32 @@ def minutes_deadline(due: Due, now: datetime) -> None:
 
 
 def overdue(now: datetime) -> Iterator[Due]:
-    """Required sessions that were not convened in time."""
+    """Yield a job for each successful petition whose session was not convened in time."""
     for requirement in requirement_queries.requirements_overdue(now):
         assert requirement.due_at is not None
         yield Due(str(requirement.id), requirement.due_at)
 
 
 def disclose_overdue(due: Due, now: datetime) -> None:
-    """Say so in public."""
+    """Publish that the session required by the petition named by `due` was not convened in time."""
     requirement = db.session.get_one(Requirement, int(due.key))
     require_due(requirement.state == "reached")
     requirement_actions.overdue(CLOCK_ACTOR, requirement, now)
 
 
 def unsupported(now: datetime) -> Iterator[Due]:
-    """Requirements that a fifth did not sign in time."""
+    """Yield a job for each petition to convene a session that did not collect enough signatures in time."""
     for requirement in requirement_queries.requirements_open(now - rules.COLLECTING):
         yield Due(str(requirement.id), requirement.started_at + rules.COLLECTING)
 
 
 def lapse(due: Due, now: datetime) -> None:
-    """Let one lapse."""
+    """Mark the petition named by `due` as lapsed."""
     requirement_actions.lapse(CLOCK_ACTOR, db.session.get_one(Requirement, int(due.key)), now)
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
-    """Keys of secret votes that ended: the power went before the file did."""
+    """Yield a job for each key file left behind by a finished secret vote, for example after a power failure."""
     if secret_keys.pairs().empty():
         return
     for file in secret_keys.pairs().left_behind(secret_queries.public_keys()):
@@ -99,7 +99,10 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
 
 def destroy_key(due: Due, now: datetime) -> None:
-    """Overwrite one and remove it; asked again under the lock, for a vote being called has its key first."""
+    """Overwrite and delete the leftover key file named by `due`.
+
+    It is checked again under the write lock, because a vote being called writes its key before it commits.
+    """
     for file in secret_keys.pairs().left_behind(secret_queries.public_keys()):
         if file.name == due.key:
             atomic_file.shred(file)

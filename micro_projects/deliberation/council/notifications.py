@@ -1,4 +1,4 @@
-"""The messages of the council to its members."""
+"""Notification texts sent by the council."""
 
 from micro_projects.kernel.refusal import N_
 

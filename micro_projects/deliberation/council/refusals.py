@@ -1,4 +1,4 @@
-"""What the council refuses, in words."""
+"""Error messages for the council."""
 
 from dataclasses import replace
 

@@ -1,1 +1,4 @@
-"""Apologies (请假): members say beforehand that they cannot come; the chair sees if there will be a quorum."""
+"""Apologies for absence (请假), which let the chair see in advance whether a session will have a quorum.
+
+Start with `actions.py`; `queries.py` forecasts attendance.
+"""

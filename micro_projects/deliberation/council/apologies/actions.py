@@ -1,4 +1,4 @@
-"""Sending apologies, and taking them back."""
+"""Commands to record and withdraw apologies for absence."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ BEFORE = ("convened", "checking_in")
 
 @in_session
 def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datetime) -> None:
-    """Members cannot come: they say so themselves, or the moderator notes what was said on the telephone."""
+    """Record that the members `people` cannot attend a session that has not opened yet.
+
+    Members excuse themselves; the chair may excuse any member.
+    """
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may(by, session, people)
     hall = halls.load_session_state(session)
@@ -38,7 +41,7 @@ def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datet
 
 @in_session
 def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], now: datetime) -> None:
-    """They can come after all."""
+    """Withdraw the apologies for absence of the members `people`."""
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may(by, session, people)
     for person in halls.load_session_state(session).excused & set(people):
@@ -54,5 +57,5 @@ def _require_may(by: Actor, session: CouncilSession, people: Sequence[int]) -> N
 
 
 def drop(session: CouncilSession) -> None:
-    """They were for another day."""
+    """Delete all apologies for a session, because it was rescheduled."""
     db.session.execute(delete(Apology).where(Apology.session_id == session.id))

@@ -1,4 +1,4 @@
-"""Members who said that they cannot come."""
+"""The table of apologies for absence."""
 
 from datetime import datetime
 
@@ -9,7 +9,10 @@ from micro_projects.extensions import Base
 
 
 class Apology(Base):
-    """A member's apology (请假) for one session; taken back, the row goes. Who comes all the same is simply there."""
+    """A member's apology for absence (请假) from one session.
+
+    Deleted if withdrawn; ignored if the member checks in.
+    """
 
     __tablename__ = "apology"
 
@@ -17,4 +20,4 @@ class Apology(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The member, or the moderator who was told on the telephone."""
+    """The member, or the moderator who recorded it on their behalf."""

@@ -1,4 +1,4 @@
-"""Reading who will not come, and what that means for the quorum."""
+"""Attendance forecast for a session, based on apologies for absence."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from micro_projects.deliberation.council.sessions.queries import Member
 
 
 class Expected(NamedTuple):
-    """Who is to be expected, as far as members have said anything."""
+    """Attendance forecast: the excused members, how many are expected, and how many the quorum needs."""
 
     excused: list[Member]
     come: int
@@ -17,16 +17,16 @@ class Expected(NamedTuple):
 
     @property
     def enough(self) -> bool:
-        """Whether there will be a quorum when all others come."""
+        """Whether the quorum is met if every member who is not excused attends."""
         return self.come >= self.needed
 
     @property
     def spare(self) -> int:
-        """How many more may stay away."""
+        """How many more members can be absent without losing the quorum; negative if it is already lost."""
         return self.come - self.needed
 
 
 def expected(hall: SessionState) -> Expected:
-    """How many will come when everybody else does."""
+    """Return the attendance forecast, assuming that every member who is not excused attends."""
     away = [m for m in hall.members if m.person_id in hall.excused and m.person_id not in hall.here]
     return Expected(away, len(hall.members) - len(away), hall.count().needed)

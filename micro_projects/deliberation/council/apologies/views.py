@@ -1,4 +1,4 @@
-"""Apologies, on the chair's page and at a member's seat."""
+"""Route for apologies for absence, posted from the chair's page or a member's page."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/apologies")
 @allow("session.excuse")
 def excuse(code: str) -> Any:
-    """I cannot come, or can after all; the chair notes it of members who called."""
+    """Record or withdraw an apology for absence, for the current member or the members the chair selected."""
     session = queries.session(code)
     people, own = ticked_or_me(session)
     do = apology_actions.come_after_all if "after_all" in request.form else apology_actions.excuse

@@ -1,4 +1,4 @@
-"""The standing committee: drafted by the moderator, set by the council's motion, reporting to the council."""
+"""Commands for the standing committee: draft it, establish it by motion, and report its decisions to the council."""
 
 from __future__ import annotations
 
@@ -53,7 +53,11 @@ def draft(
     until_on: date,
     now: datetime,
 ) -> StandingCommittee:
-    """The moderator prepares what the council is to vote on: members, purposes, amount, until when."""
+    """Create and return a draft standing committee for the council to vote on.
+
+    `members` are person ids, `purposes` the kinds of motion it may decide, and `limit` the maximum amount per
+    decision. Raises `Refused` if another draft is pending or the members, purposes or end date are invalid.
+    """
     permit(by, "committee.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
     chosen, allowed = sorted(set(members)), sorted(set(purposes))
@@ -87,14 +91,14 @@ def draft(
 
 
 def withdraw(by: Actor, place: Place, now: datetime) -> None:
-    """The moderator takes the draft back before it is voted on."""
+    """Withdraw the community's pending committee draft. Raises `Refused` (404) if there is none."""
     permit(by, "committee.draft", place.id, place.path)
     waiting = require_found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
     journal.apply_transition(waiting.row, COMMITTEE, "drop", by=by, at=now)
 
 
 def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """A draft waits for the council's motion."""
+    """Return the agenda entry for the community's pending committee draft, or an empty list."""
     waiting = committee_queries.drafted(place_id)
     if waiting is None:
         return []
@@ -116,7 +120,9 @@ def _names(committee: Committee, now: datetime) -> list[str]:
 
 
 def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The council set the committee, which takes the old one's place; or did not."""
+    """Apply the council's vote on a committee draft: if carried it replaces the current committee, else it is
+    dropped.
+    """
     waiting = committee_queries.one(subject_id)
     row = waiting.row
     if choice != "carry":
@@ -131,7 +137,7 @@ def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
 
 
 def _call_off(old: StandingCommittee, by: Actor, now: datetime) -> None:
-    """Nobody comes to a session of a committee that is no more; one that has begun calls no vote."""
+    """Cancel the future sessions of a replaced committee. One that has already begun can no longer call a vote."""
     for session, _ in committee_queries.sessions(old.place_id):
         if session.committee_id == old.id and session.state == "convened" and now < session.starts_at:
             convening_actions.call_off(by, session, REPLACED, now)
@@ -154,7 +160,7 @@ def _disclose(set_: Committee, now: datetime) -> None:
 
 
 def report_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Sessions of the committee that the council has still to hear of: on its next agenda by themselves."""
+    """Return an agenda entry for each committee session whose decisions have not yet been reported to the council."""
     waiting = committee_queries.unreported(place_id)
     decided = committee_queries.results([s.id for s in waiting])
     return [
@@ -169,7 +175,7 @@ def report_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def _results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
-    """Item after item, in Chinese, with the counts: the program's words, nobody's."""
+    """Return a Chinese summary of each item's outcome and vote counts, for the text of the report motion."""
     return "；".join(
         f"第{item.number}项“{format_message(item.title, json.loads(item.title_facts), 'zh')}”"
         + (f"的第{motion.part}部分“{typed_text(motion)}”" if motion.part else "")
@@ -184,7 +190,7 @@ def _results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
 
 
 def report_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The council has heard the report, whatever it thinks of it."""
+    """Mark a committee session as reported to the council, whatever the outcome of the vote on the report."""
     if db.session.get(CommitteeReport, subject_id) is None:
         db.session.add(CommitteeReport(session_id=subject_id, heard_at=now))
         db.session.flush()

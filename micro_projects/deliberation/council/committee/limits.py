@@ -1,4 +1,4 @@
-"""What a committee's session may hold: nothing beyond what the assembly set, checked wherever an item is made."""
+"""Checks that keep a standing committee's sessions within the mandate set by the full council."""
 
 from __future__ import annotations
 
@@ -19,12 +19,14 @@ from micro_projects.kernel.refusal import require, require_found
 
 
 def meeting(place: Place, on: date) -> Committee:
-    """The committee that may meet on a day; refused when the council has none, or its time is over."""
+    """Return the standing committee in force on a date. Raises `Refused` if there is none or its term has ended."""
     return require_found(committee_queries.in_force(place.id, on), committee_rules.NO_COMMITTEE)
 
 
 def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> list[bool]:
-    """Of motions (purpose and subject) which lie within a committee's limits, their amounts included."""
+    """Return, for each (purpose, subject id) in `asked`, whether it is within the committee's purposes and amount
+    limit.
+    """
     amounts: dict[tuple[str, int | None], Money] = {}
     for purpose in sorted(
         {purpose for purpose, _ in asked if council_hooks.get_motion_amounts.is_implemented(purpose)}
@@ -37,25 +39,25 @@ def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> lis
 
 
 def require_within(session: CouncilSession, asked: Sequence[tuple[str, int | None]]) -> None:
-    """Refuse an item (purpose and subject) of a committee's session that the assembly did not leave to it."""
+    """Raise `Refused` if this is a committee session and any (purpose, subject id) in `asked` exceeds its mandate."""
     if session.committee_id is None:
         return
     require(all(within(committee_queries.one(session.committee_id), asked)), committee_rules.BEYOND_LIMITS)
 
 
 def takes_topics(session: CouncilSession) -> bool:
-    """Whether members' own topics may come before a session."""
+    """Return whether the session may consider free topics raised by members."""
     return session.committee_id is None or FREE in committee_queries.purposes(session.committee_id)
 
 
 def was_replaced(session: CouncilSession) -> bool:
-    """Whether it is the session of a committee that is no more."""
+    """Return whether the session belongs to a standing committee that is no longer in force."""
     own = session.committee_id
     return own is not None and db.session.get_one(StandingCommittee, own).state != "in_force"
 
 
 def require_runs(session: CouncilSession, on: date) -> None:
-    """Refuse a day for a committee's session on which that committee may not meet."""
+    """Raise `Refused` if the session's committee has been replaced or its term has ended by the date `on`."""
     if session.committee_id is not None:
         row = db.session.get_one(StandingCommittee, session.committee_id)
         require(row.state == "in_force", committee_rules.REPLACED)

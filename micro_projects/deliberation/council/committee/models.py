@@ -1,4 +1,4 @@
-"""The standing committee: its members, what it may decide and up to which amount, what it reported."""
+"""Tables for the standing committee: its members, mandate and reports to the council."""
 
 from datetime import date, datetime
 
@@ -15,7 +15,7 @@ _MAY = ", ".join(f"'{purpose}'" for purpose in MAY)
 
 
 class StandingCommittee(IsSubject, HasState, Base):
-    """One committee as it was drafted; a change is a new draft that the council carries."""
+    """A standing committee and its mandate. The terms are immutable; changing them takes a new draft and motion."""
 
     __tablename__ = "committee"
     __table_args__ = (CheckConstraint("amount_limit >= 0", name="amount_limit"),)
@@ -27,7 +27,7 @@ class StandingCommittee(IsSubject, HasState, Base):
 
 
 class CommitteeMember(Base):
-    """A council member who sits on it."""
+    """A council member's membership of a standing committee."""
 
     __tablename__ = "committee_member"
 
@@ -36,7 +36,7 @@ class CommitteeMember(Base):
 
 
 class CommitteePurpose(Base):
-    """One purpose it may decide."""
+    """One kind of motion that a standing committee may decide."""
 
     __tablename__ = "committee_purpose"
     __table_args__ = (CheckConstraint(f"purpose IN ({_MAY})", name="purpose"),)
@@ -46,7 +46,7 @@ class CommitteePurpose(Base):
 
 
 class CommitteeReport(Base):
-    """A session of the committee was reported to the council."""
+    """Record that a committee session was reported to the full council."""
 
     __tablename__ = "committee_report"
 
@@ -71,7 +71,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="NEW.until_on <> OLD.until_on OR NEW.amount_limit <> OLD.amount_limit",
 )
-# Only what the council carried sets a committee; and one at a time.
+# A committee takes effect only through a carried motion, and a community has one at a time.
 add_check_trigger(
     "committee_by_motion",
     "committee",

@@ -1,4 +1,4 @@
-"""Reading the standing committee: who is on it, what it may decide, what it has still to report."""
+"""Queries on standing committees: members, mandate, sessions and pending reports."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 MOST_SESSIONS = 50
-"""That the committee's page lists; the council's list has them all."""
+"""Maximum number of sessions on the committee's page. The council's session list shows all of them."""
 
 
 class Committee(NamedTuple):
@@ -32,12 +32,12 @@ class Committee(NamedTuple):
 
     row: StandingCommittee
     members: dict[int, str]
-    """Names by person."""
+    """Public names keyed by person id."""
     purposes: list[str]
 
 
 def _of(rows: Sequence[StandingCommittee]) -> list[Committee]:
-    """These committees, whole: two statements more."""
+    """Load the members and purposes of these committees, in two queries."""
     ids = [row.id for row in rows]
     named = (
         select(CommitteeMember.committee_id, Person.id, Person.public_name)
@@ -56,13 +56,13 @@ def _of(rows: Sequence[StandingCommittee]) -> list[Committee]:
 
 
 def as_named(committee: Committee, members: Sequence[Member]) -> Committee:
-    """With its members named as the council names them: of two with one name it tells which."""
+    """Return the committee with member names taken from `members`, which distinguishes people of the same name."""
     names = {m.person_id: m.name for m in members}
     return committee._replace(members={p: names.get(p, name) for p, name in committee.members.items()})
 
 
 def all_of(place_id: int) -> list[Committee]:
-    """Every committee of a council, newest first: three statements."""
+    """Return a community's latest 20 committees in any state, newest first."""
     query = select(StandingCommittee).join(SubjectRow, SubjectRow.id == StandingCommittee.id)
     query = query.where(SubjectRow.place_id == place_id).order_by(StandingCommittee.id.desc())
     return _of(db.session.scalars(query.limit(20)).all())
@@ -82,43 +82,46 @@ def _rows(place_id: int, state: str) -> Select[StandingCommittee]:
 
 
 def in_force(place_id: int, on: date) -> Committee | None:
-    """The committee that may meet on a day, if the council has one."""
+    """Return the community's standing committee if its term covers the date `on`, otherwise None."""
     there = _in_state(place_id, "in_force")
     return there if there and runs(there.row.until_on, on) else None
 
 
 def drafted(place_id: int) -> Committee | None:
-    """The draft that waits for the council."""
+    """Return the community's committee draft awaiting the council's vote, or None."""
     return _in_state(place_id, "drafted")
 
 
 def standing(place_id: int) -> StandingCommittee | None:
-    """The committee in force, its day past or not: what a new one replaces."""
+    """Return the committee in state ``in_force``, even if its term has ended, or None.
+
+    A new committee replaces it.
+    """
     there = _in_state(place_id, "in_force")
     return there.row if there else None
 
 
 def one(committee_id: int) -> Committee:
-    """A committee by its id."""
+    """Return the committee with this id, with its members and purposes."""
     return require_found(
         next(iter(_of([db.session.get_one(StandingCommittee, committee_id)])), None), NO_COMMITTEE
     )
 
 
 def member_ids(committee_id: int) -> set[int]:
-    """Who sits on a committee."""
+    """Return the person ids of a committee's members."""
     query = select(CommitteeMember.person_id).where(CommitteeMember.committee_id == committee_id)
     return set(db.session.scalars(query))
 
 
 def purposes(committee_id: int) -> set[str]:
-    """What a committee may decide."""
+    """Return the kinds of motion that a committee may decide."""
     query = select(CommitteePurpose.purpose).where(CommitteePurpose.committee_id == committee_id)
     return set(db.session.scalars(query))
 
 
 def next_number(place_code: str, year: int) -> int:
-    """The number of a community's next committee in a year, from 1."""
+    """Return the sequence number, from 1, for a community's next committee in a year."""
     query = select(SubjectRow.id).where(
         SubjectRow.kind == StandingCommittee.KIND, SubjectRow.code.startswith(f"{place_code}-{year}-CC")
     )
@@ -126,12 +129,12 @@ def next_number(place_code: str, year: int) -> int:
 
 
 def unreported(place_id: int) -> Sequence[CouncilSession]:
-    """Sessions of the committee that decided something the council has not heard yet, oldest first."""
+    """Return the ended committee sessions whose decisions have not been reported to the council, oldest first."""
     return db.session.scalars(*_unreported(place_id)).all()
 
 
 def _decides() -> ColumnElement[bool]:
-    """Of a motion: it decided its item, or a part of it."""
+    """Build the SQL condition that a motion decided its agenda item, or a part of it."""
     ended = Motion.state.in_(("carried", "lost", "to_office", "granted", "denied", "voided"))
     return Motion.kind.in_(("main", "defer", "refer")) & ended
 
@@ -155,7 +158,9 @@ def _unreported(place_id: int) -> Executable:
 
 
 def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:
-    """The committee's newest sessions, newest first, and whether the council has heard of each."""
+    """Return a community's latest committee sessions, newest first, each with whether it was reported to the
+    council.
+    """
     query = (
         select(CouncilSession, CommitteeReport.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
@@ -167,7 +172,7 @@ def sessions(place_id: int) -> list[tuple[CouncilSession, bool]]:
 
 
 def results(session_ids: Sequence[int]) -> dict[int, list[tuple[AgendaItem, Motion]]]:
-    """What these sessions decided: item and the motion that decided it, or each part, in order; one statement."""
+    """Return the (agenda item, deciding motion) pairs of these sessions, keyed by session id and in agenda order."""
     if not session_ids:
         return {}
     query = (

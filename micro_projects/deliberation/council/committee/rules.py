@@ -1,4 +1,4 @@
-"""The standing committee (常务委员会): what the assembly may let it decide, and what never. Pure."""
+"""Pure rules for the standing committee (常务委员会): its states and what the full council may delegate."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ COMMITTEE_STATES = {
 assert COMMITTEE.states == set(COMMITTEE_STATES)
 
 SET, REPORT = "committee.set", "committee.report"
-"""Purposes of the council's motions about its committee: setting it, and hearing what it decided."""
+"""Purposes of the motions that establish a committee and that receive its report."""
 MAY = {
     "proposal.readmit": N_("恢复初审未通过的提案"),
     "proposal.ask_district": N_("提请区里复议"),
@@ -35,8 +35,10 @@ MAY = {
     "project.terminate": N_("终止项目"),
     "free": N_("成员动议"),
 }
-"""What an assembly can let a committee decide. Advancing and resolving proposals, results of votes, and opening a cycle
-stay with the whole council."""
+"""Purposes that may be delegated to a committee, with their labels.
+
+Advancing and resolving proposals, adopting vote results and opening a cycle stay with the full council.
+"""
 FEWEST, MOST = 5, 9
 
 NO_COMMITTEE = Refusal(
@@ -75,11 +77,11 @@ NO_DRAFT = Refusal("committee_no_draft", N_("没有等表决的草案。"), N_("
 
 
 def may_decide(purposes: Collection[str], limit: Money, purpose: str, amount: Money | None) -> bool:
-    """Whether a motion lies within what the assembly allowed; an amount counts whatever its sign."""
+    """Return whether a motion's purpose is delegated and its absolute amount, if any, is within `limit`."""
     within = amount is None or abs(amount.fen) <= limit.fen
     return purpose in MAY and purpose in purposes and within
 
 
 def runs(until_on: date, on: date) -> bool:
-    """Whether a committee may still meet on a day."""
+    """Return whether the date `on` is within a committee's term, which excludes `until_on`."""
     return on < until_on

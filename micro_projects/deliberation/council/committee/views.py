@@ -1,4 +1,4 @@
-"""The standing committee's page: members, limits, sessions with what was reported; and its draft."""
+"""Pages for viewing and drafting the standing committee."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/council/committee")
 @allow("council.read")
 def committee(place: str) -> Any:
-    """Who is on it, what it may decide, what it decided and reported."""
+    """Show a community's standing committee: members, mandate, sessions and any pending draft."""
     community = places.community(place)
     members = queries.members(community.id, today())
     every = [committee_queries.as_named(one, members) for one in committee_queries.all_of(community.id)]
     current = next((c for c in every if c.row.state == "in_force"), None)
-    if current is not None:  # who has left the council has left its committee
+    if current is not None:  # leaving the council also ends committee membership
         still = {m.person_id: m.name for m in members if m.person_id in current.members}
         current = current._replace(members=still)
     draft = next((c for c in every if c.row.state == "drafted"), None)
@@ -59,7 +59,7 @@ def committee(place: str) -> Any:
 @bp.route("/c/<place>/council/committee/draft", methods=["GET", "POST"])
 @allow("committee.draft")
 def draft_committee(place: str) -> Any:
-    """Prepare what the council is to vote on."""
+    """Show or submit the form for drafting a standing committee."""
     community, form = places.community(place), DraftCommittee()
     require(may(get_actor(), "committee.draft", community.id, community.path), NOT_ALLOWED)
     listed = {m.token: m for m in queries.members(community.id, today())}
@@ -87,7 +87,7 @@ def _draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
 @bp.post("/c/<place>/council/committee/withdraw")
 @allow("committee.draft")
 def withdraw_committee(place: str) -> Any:
-    """Take the draft back that the page showed."""
+    """Withdraw the pending committee draft, provided that it is still the one the page showed."""
     community = places.community(place)
     with begin_write() as at:
         if waiting := committee_queries.drafted(community.id):

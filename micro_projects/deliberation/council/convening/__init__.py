@@ -1,1 +1,5 @@
-"""Calling a session: its agenda, its papers."""
+"""Convening a council session: its agenda, meeting papers, rescheduling and cancellation.
+
+Start with `convene` in `actions.py`. `supplement.py` adds agenda items later and `moving.py` changes the time or
+venue.
+"""

@@ -1,4 +1,4 @@
-"""Convening a session: its agenda from what waits for the council, the papers frozen, members told; calling it off."""
+"""Commands to convene and cancel a council session, build its agenda and notify those concerned."""
 
 from __future__ import annotations
 
@@ -48,19 +48,19 @@ APPEAL = "proposal.readmit"
 
 
 class DueMotion(NamedTuple):
-    """What waits for a motion of the council, and of which purpose."""
+    """Something that awaits a council motion, with that motion's purpose."""
 
     purpose: str
     due: AgendaDue
 
     @property
     def key(self) -> str:
-        """How a form names it."""
+        """The identifier of this entry in form fields."""
         return convening_rules.key_of(self.purpose, self.due.code)
 
 
 def undecided(place_id: int, now: datetime) -> list[DueMotion]:
-    """Everything that waits for the council, of every purpose that any package registered."""
+    """Return everything in a community that awaits a council decision, collected from all packages by hook."""
     return [
         DueMotion(purpose, due)
         for purpose in cycle_hooks.list_due_motions.kinds()
@@ -69,7 +69,7 @@ def undecided(place_id: int, now: datetime) -> list[DueMotion]:
 
 
 def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
-    """Of that, what is on no agenda, nor with the sub-district."""
+    """Return what awaits a council decision and is neither on a live agenda nor referred to the sub-district."""
     listed = queries.on_live_agendas(place_id, now)
     return [one for one in undecided(place_id, now) if (one.purpose, one.due.subject.id) not in listed]
 
@@ -88,10 +88,11 @@ def convene(
     order: Mapping[str, int] | None = None,
     left_out: Mapping[str, str] | None = None,
 ) -> CouncilSession:
-    """Call a session with its agenda and papers, in time; disclosed, and every member told.
+    """Create and return a council session with its agenda, publish the notice and notify the members.
 
-    `order` and `left_out` (why) name what waits as `rules.key_of` does. `committee`: the standing
-    committee meets, about what the assembly left to it.
+    `order` (position) and `left_out` (reason) are keyed by `rules.key_of`. `third` is an officer's attempt after
+    two sessions without quorum; `committee` convenes the standing committee instead. Raises `Refused` if the notice
+    is too short or the agenda is empty.
     """
     permit(by, "session.convene", place.id, place.path)
     board = committee_limits.meeting(place, starts_at.astimezone(ZONE).date()) if committee else None
@@ -138,9 +139,9 @@ def convene(
 def _new_session(
     by: Actor, place: Place, pack: Pack, due: Sequence[DueMotion], now: datetime, **called: Any
 ) -> CouncilSession:
-    """The row, with the pack's numbers copied; its code is the community's next of the year.
+    """Insert and return the session row, with the next code of the year and a copy of the cycle's meeting rules.
 
-    It belongs to the newest open cycle that has something on its agenda, else to the current one.
+    The session belongs to the newest open cycle with an item on its agenda, or else to the current cycle.
     """
     year = called["starts_at"].astimezone(ZONE).year
     code = f"{place.code}-{year}-S{queries.next_number(place.code, year):02d}"
@@ -182,7 +183,7 @@ def _may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bo
 
 
 def waiting(place_id: int, board: Committee | None, now: datetime) -> list[DueMotion]:
-    """What waits for the council; of it, for its committee, what lies within its limits."""
+    """Return the due motions not yet on an agenda; given a committee `board`, only those within its mandate."""
     waiting = due_motions(place_id, now)
     if board is None:
         return waiting
@@ -193,7 +194,7 @@ def waiting(place_id: int, board: Committee | None, now: datetime) -> list[DueMo
 def _chosen(
     due: Sequence[DueMotion], order: Mapping[str, int], left_out: Mapping[str, str]
 ) -> tuple[list[DueMotion], list[DueMotion]]:
-    """What the agenda holds, in order, and what this session leaves out."""
+    """Split the due motions into (those on the agenda, in order; those left out)."""
     on, out = convening_rules.chosen([(d.purpose, d.due.code) for d in due], order, left_out)
     return [due[n] for n in on], [due[n] for n in out]
 
@@ -201,7 +202,10 @@ def _chosen(
 def add_items(
     session: CouncilSession, due: Sequence[DueMotion], topics: Sequence[str], now: datetime, after: int = 0
 ) -> list[AgendaItem]:
-    """Rows of the agenda, numbered on from `after`, their papers frozen; authors of proposals are told."""
+    """Append agenda items for due motions and free topics, numbered from `after` + 1, and return them.
+
+    Records the hash of each item's papers and notifies the proposals' authors.
+    """
     asked = [(d.purpose, d.due.subject.id) for d in due] + [(rules.FREE, None) for _ in topics]
     committee_limits.require_within(session, asked)
     urls = _urls(due)
@@ -221,7 +225,7 @@ def add_items(
         for number, topic in enumerate(topics, after + len(items) + 1)
     ]
     for item, key in zip(items, bulk.reserve_ids(AgendaItem, len(items)), strict=True):
-        item.id = key  # else SQLite is sent one at a time
+        item.id = key  # without ids, SQLite inserts the rows one at a time
     db.session.add_all(items)
     db.session.flush()
     _tell_authors(session, due, now)
@@ -230,7 +234,7 @@ def add_items(
 
 
 def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: datetime) -> None:
-    """Whose proposal the council will speak about may come and speak for it."""
+    """Notify the authors of proposals on the agenda, who may attend and speak."""
     authors = interested.in_any(d.due.subject for d in due if d.due.subject.kind == "proposal")
     starts = {"moment": session.starts_at.isoformat()}
     told = Sentence(notifications.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
@@ -240,7 +244,7 @@ def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: dateti
 def pass_on_to_appellants(
     session: CouncilSession, items: Sequence[AgendaItem], msgid: str, now: datetime
 ) -> None:
-    """Who appealed is promised word of the session: where no letter reaches them, the workers bring it."""
+    """Ask community workers to relay `msgid` to appellants on the agenda whom notifications cannot reach."""
     if ids := [item.subject_id for item in items if item.purpose == APPEAL]:
         appealed = db.session.scalars(select(Proposal).where(Proposal.id.in_(ids))).all()
         proposal_letters.pass_on(appealed, msgid, now, at=session.starts_at, venue=session.venue)
@@ -258,7 +262,7 @@ def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
 
 
 def agenda_facts(items: Sequence[AgendaItem]) -> list[dict[str, object]]:
-    """Items as they are disclosed."""
+    """Return the agenda items as facts for a public log entry."""
     return [
         {
             "code": i.subject_code,
@@ -299,7 +303,7 @@ def called_facts(
     members: int,
     out: Sequence[tuple[DueMotion, str]] = (),
 ) -> dict[str, object]:
-    """A call as it is disclosed: when, where, with which papers."""
+    """Return the facts for a session notice in the public log: time, venue, agenda and items left out."""
     return {
         "agenda": agenda_facts(items),
         "kind": session.kind,
@@ -315,7 +319,7 @@ def called_facts(
 
 
 def concerned(session: CouncilSession) -> list[int]:
-    """Who would come: the members, who signed up to listen, and those whose proposal is on the agenda."""
+    """Return the person ids to notify about a session: members, observers and authors of proposals on the agenda."""
     query = select(AgendaItem.subject_id).where(
         AgendaItem.session_id == session.id, AgendaItem.subject_kind == "proposal"
     )
@@ -326,7 +330,10 @@ def concerned(session: CouncilSession) -> list[int]:
 
 
 def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
-    """Call a session off before its time, with a reason; disclosed, and everybody concerned is told."""
+    """Cancel a session, publish the reason and notify those concerned.
+
+    Raises `Refused` once its start time has come.
+    """
     permit(by, "session.cancel", session.place_id, session.path)
     require(reason, refusals.EMPTY_REASON)
     require(now < session.starts_at, refusals.ALREADY_STARTED)
@@ -335,7 +342,7 @@ def cancel(by: Actor, session: CouncilSession, reason: str, now: datetime) -> No
 
 @in_session
 def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> None:
-    """The same as a consequence. Called by acts that permit."""
+    """Cancel a session, publish the reason and notify those concerned. The caller must check the permission."""
     session.cancelled_reason = reason
     journal.apply_transition(session, rules.SESSION, "cancel", by=by, at=now)
     told = {"session": session.code, "reason": reason}

@@ -1,4 +1,4 @@
-"""A session is held at another time or place: agenda, papers, recusals and who comes to listen stay as they are."""
+"""Rescheduling a session. The agenda, papers, recusals and observers are unchanged."""
 
 from __future__ import annotations
 
@@ -43,7 +43,11 @@ def move(
     reason: str,
     now: datetime,
 ) -> None:
-    """Another time or place, with the notice that calling it needs; disclosed, and everybody concerned is told."""
+    """Change a session's time or venue, publish the new notice and notify those concerned.
+
+    A new time needs the full notice period and clears the apologies for absence. Raises `Refused` once the session
+    has started.
+    """
     permit(by, "session.move", session.place_id, session.path)
     require(session.state == "convened" and now < session.starts_at, refusals.NOT_MOVED_ANY_MORE)
     require(reason, refusals.EMPTY_REASON)

@@ -1,4 +1,4 @@
-"""Two pages that more than one view shows: the session list and a session, with whatever form is being filled in."""
+"""Renderers for the session list and the session page, which several views redisplay with form errors."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from micro_projects.web.paging import SIZE, after_id, page
 
 
 class Demand(NamedTuple):
-    """What members, or residents, require: the newest, what I may do with it, and the form I am filling in."""
+    """Template data for a petition to convene a session, by members or residents: status, user's rights and form."""
 
     by: str
     row: Requirement | None
@@ -45,7 +45,7 @@ class Demand(NamedTuple):
 
 
 def sessions_page(community: Place, form: Topic | None = None, extra: list[str] | None = None) -> str:
-    """The list, with what members and residents require, and the form somebody is filling in."""
+    """Render a community's session list and open petitions, with a submitted `form` and its errors `extra`, if any."""
     rows = queries.sessions(community.id, after_id(), SIZE + 1)
     who = get_actor_or_none()
     waiting = {line[0].by: line for line in requirement_queries.requirements(community.id)}
@@ -88,14 +88,14 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
 
 
 def _of(by: str, form: Topic) -> Topic:
-    """The form with ids of its own: the page has two."""
+    """Prefix the form's field ids with `by` and return it, because the page has two such forms."""
     for field in (form.topic, form.entry):
         field.id = field.label.field_id = f"{by}-{field.name}"
     return form
 
 
 def _as_called(session: CouncilSession) -> MoveSession:
-    """The form that moves it, as it was called."""
+    """Return the rescheduling form, prefilled with the session's current time and venue."""
     at = session.starts_at.astimezone(ZONE).replace(tzinfo=None)
     return MoveSession(None, starts_at=at, venue=session.venue, online=session.online)
 
@@ -103,7 +103,10 @@ def _as_called(session: CouncilSession) -> MoveSession:
 def _offices(
     hall: halls.SessionState, typed: OfficeDecision | None, number: int | None
 ) -> dict[int, OfficeDecision]:
-    """A form with ids of its own for each motion that waits for the sub-district; `typed` is that of `number`."""
+    """Return a decision form for each motion referred to the sub-district, keyed by motion number.
+
+    `typed` is the submitted form, reused for motion `number`. Each form gets unique field ids.
+    """
     forms = {}
     for motion in hall.motions:
         if motion.state == "to_office":
@@ -114,7 +117,7 @@ def _offices(
 
 
 def session_page(code: str, **forms: Any) -> str:
-    """The public page, with whatever form somebody is filling in."""
+    """Render a session's public page; `forms` overrides the blank forms with submitted ones and their errors."""
     one, place = queries.session_and_place(code)
     who = get_actor_or_none()
     hall = halls.load_session_state(one)

@@ -1,4 +1,4 @@
-"""A session on paper: its agenda, the sheet that members sign at the door, its minutes."""
+"""Printable PDFs for a session: agenda, sign-in sheet and minutes."""
 
 from __future__ import annotations
 
@@ -22,35 +22,35 @@ from micro_projects.web.pdf.documents import Data, Document
 @bp.get("/sessions/<code>/agenda.pdf")
 @allow("session.read")
 def agenda_pdf(code: str) -> Any:
-    """The agenda on paper."""
+    """Return a session's agenda as a PDF."""
     return documents.send_pdf(lambda: _agenda(code), f"{code}-agenda")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet.pdf")
 @allow("session.read")
 def sign_in_sheet(code: str) -> Any:
-    """The sheet that members sign at the door."""
+    """Return the PDF sign-in sheet that members sign on arrival."""
     return documents.send_pdf(lambda: _sign_in(code), f"{code}-sign-in")
 
 
 @bp.get("/sessions/<code>/minutes.pdf")
 @allow("session.read")
 def minutes_sheet(code: str) -> Any:
-    """The minutes on paper."""
+    """Return a session's minutes as a PDF."""
     return documents.send_pdf(lambda: _minutes(code), f"{code}-minutes")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet")
 @allow("session.read")
 def sign_in_sheet_before(code: str) -> Any:
-    """Where the sheet was until it became a file."""
+    """Redirect the sign-in sheet's former HTML URL to the PDF."""
     return redirect(url_for("council.sign_in_sheet", code=code), 301)
 
 
 @bp.get("/sessions/<code>/minutes/sheet")
 @allow("session.read")
 def minutes_sheet_before(code: str) -> Any:
-    """Where the minutes' sheet was until it became a file."""
+    """Redirect the printable minutes' former HTML URL to the PDF."""
     return redirect(url_for("council.minutes_sheet", code=code), 301)
 
 

@@ -1,4 +1,4 @@
-"""What an earlier session leaves for the one that is being called."""
+"""Queries for topics carried over from earlier sessions."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from micro_projects.extensions import db
 
 
 def topics_left(place_id: int) -> list[str]:
-    """The topics that the council's newest session put off, or all of them when it was cancelled; a line each.
+    """Return the free topics to carry over to the next council session, each as one line of text.
 
-    Also those that an earlier session or the committee has put off, or passed back, since that one was called.
+    These are the topics that the latest session postponed (all of them if it was cancelled), and those that any
+    other session has postponed or passed back since it was convened.
     """
     newest = (
         select(func.max(CouncilSession.id))

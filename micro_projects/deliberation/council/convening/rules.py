@@ -1,4 +1,4 @@
-"""What an agenda holds, in which order; what no clock waits for may be left out with a reason. Pure."""
+"""Pure rules for ordering an agenda and leaving items out of it."""
 
 from __future__ import annotations
 
@@ -8,21 +8,26 @@ from micro_projects.deliberation.council.refusals import LEFT_OUT_WITHOUT_REASON
 from micro_projects.kernel.refusal import require
 
 OPTIONAL = frozenset({"cycle.open", "project.vary", "project.terminate"})
-"""Purposes that may wait for a later session, with a reason that is disclosed. Every other has a clock of the
-procedure: a proposal must be heard (P8), an appeal decided in time (P4, P14), a result adopted (P12)."""
+"""Purposes that may be left for a later session, with a published reason.
+
+All others have a procedural deadline: a proposal must be heard (P8), an appeal decided (P4, P14) and a result
+adopted (P12).
+"""
 
 
 def key_of(purpose: str, code: str) -> str:
-    """How a form names one thing that waits: the purpose and the subject's code."""
+    """Return the identifier of a due motion in form fields: ``purpose:code``."""
     return f"{purpose}:{code}"
 
 
 def chosen(
     waiting: Sequence[tuple[str, str]], order: Mapping[str, int], left_out: Mapping[str, str]
 ) -> tuple[list[int], list[int]]:
-    """Of what waits, as (purpose, code): the positions on the agenda in its order, and those left out.
+    """Return two lists of indexes into `waiting`: the (purpose, code) pairs on the agenda, in order, and those left
+    out.
 
-    `order` gives a wished number by key; what has none comes after those that have, in the program's own order.
+    `order` and `left_out` are keyed by `key_of`; entries without a position come last, in their original order.
+    Raises `Refused` if an entry is left out without a reason or may not be left out.
     """
     on, out = [], []
     for n, (purpose, code) in enumerate(waiting):

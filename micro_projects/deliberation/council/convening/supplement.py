@@ -1,4 +1,4 @@
-"""A supplement to an agenda while notice can still be given; papers as they were when called."""
+"""Adding items to a convened session's agenda, and loading the papers as they were when it was convened."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ SUPPLEMENTED = N_("居民议事会会议%(session)s补充%(items)d项议题，�
 
 
 def may_add(session: CouncilSession, now: datetime) -> bool:
-    """Whether notice of more items can still be given."""
+    """Return whether there is still enough notice time to add items to the session's agenda."""
     pack = cycles.pack_of(session.place_id)
     return session.state == "convened" and rules.called_in_time(now, session.starts_at, pack.convene_days)
 
@@ -47,7 +47,11 @@ def may_add(session: CouncilSession, now: datetime) -> bool:
 def supplement(
     by: Actor, session: CouncilSession, keys: Iterable[str], topics: Sequence[str], now: datetime
 ) -> list[AgendaItem]:
-    """Add what waits (named as `rules.key_of` does) and topics; refused once the notice limit is past."""
+    """Add due motions (by `rules.key_of` key) and free topics to an agenda, and return the new items.
+
+    Notifies members and publishes the addition. Raises `Refused` if the notice would be too short or there is
+    nothing to add.
+    """
     permit(by, "session.supplement", session.place_id, session.path)
     pack = cycles.pack_of(session.place_id)
     require(may_add(session, now), refusals.TOO_LATE_TO_SUPPLEMENT, days=pack.convene_days)
@@ -68,13 +72,16 @@ def supplement(
 
 
 def items_of(session: CouncilSession) -> Sequence[AgendaItem]:
-    """The agenda in order."""
+    """Return a session's agenda items in order."""
     query = select(AgendaItem).where(AgendaItem.session_id == session.id)
     return db.session.scalars(query.order_by(AgendaItem.number)).all()
 
 
 class Paper(NamedTuple):
-    """An item's papers as they were called; `changed`: the subject is another since, or no longer waits."""
+    """An agenda item's papers as circulated.
+
+    `changed` means that its subject has since changed or is no longer due.
+    """
 
     item: AgendaItem
     version: ProposalVersion | None
@@ -82,7 +89,7 @@ class Paper(NamedTuple):
 
 
 def papers(session: CouncilSession, now: datetime) -> list[Paper]:
-    """The papers of every item: the text and, of a proposal, the very version with the hash that was sent."""
+    """Return the papers for each agenda item, including the exact proposal version that was circulated."""
     items = items_of(session)
     hashes = [i.paper_hash for i in items if i.subject_kind == "proposal" and i.paper_hash]
     query = select(ProposalVersion).where(

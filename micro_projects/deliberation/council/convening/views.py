@@ -1,4 +1,4 @@
-"""Calling a session: the form with the agenda that waits, a supplement, the papers as they were called."""
+"""Pages for convening a session, adding to its agenda and reading its papers."""
 
 from __future__ import annotations
 
@@ -38,11 +38,11 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
 
 NUMBER, OUT, WHY = "number-", "out-", "why-"
-"""What the fields of one waiting thing begin with; its key follows."""
+"""Prefixes of the form fields for one due motion, each followed by the motion's key."""
 
 
 class Line(NamedTuple):
-    """One thing that waits, with what was typed about it."""
+    """Row of the convening form: a due motion, with the position and omission reason entered for it."""
 
     due: DueMotion
     optional: bool
@@ -54,7 +54,7 @@ class Line(NamedTuple):
 @bp.get("/c/<place>/sessions/new")
 @allow("session.convene")
 def convene(place: str) -> Any:
-    """The form that calls a session, with the agenda it will have."""
+    """Show the form for convening a session, with its proposed agenda."""
     community = _own(place)
     return _convene(community, Convene(request.args if {"committee", "topics"} & set(request.args) else None))
 
@@ -110,7 +110,7 @@ def _line(due: DueMotion, n: int) -> Line:
 @bp.post("/c/<place>/sessions/new")
 @allow("session.convene")
 def convene_post(place: str) -> Any:
-    """Call it."""
+    """Convene a session from the submitted form and redirect to it."""
     community = _own(place)
     form = Convene()
     return handle_form(
@@ -130,7 +130,7 @@ def convene_post(place: str) -> Any:
         ),
         lambda refused: _convene(community, form, format_refusal_lines(refused)),
         lambda session: url_for("council.session", code=session.code),
-        # The act asks again; by then this process has compiled the statements of every package.
+        # Compile every package's queries before taking the write lock; `convene` runs them again.
         ahead=lambda: convening_actions.due_motions(community.id, now()),
         within=publish,
     )
@@ -155,7 +155,7 @@ def _left_out() -> dict[str, str]:
 @bp.get("/sessions/<code>/supplement")
 @allow("session.supplement")
 def supplement(code: str) -> Any:
-    """What may still be added to the agenda."""
+    """Show the form for adding items to a session's agenda."""
     return _supplement(code, Supplement())
 
 
@@ -182,7 +182,7 @@ def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> 
 @bp.post("/sessions/<code>/supplement")
 @allow("session.supplement")
 def supplement_post(code: str) -> Any:
-    """Add it."""
+    """Add the selected motions and topics to a session's agenda."""
     form = Supplement()
     return handle_form(
         form,
@@ -198,7 +198,7 @@ def supplement_post(code: str) -> Any:
 @bp.get("/sessions/<code>/papers")
 @allow("session.read")
 def papers(code: str) -> Any:
-    """The papers of each item, as they were when called."""
+    """Show each agenda item's papers as they were circulated."""
     session, place = queries.session_and_place(code)
     sent = convening_supplement.papers(session, now())
     versions = [one.version for one in sent if one.version]

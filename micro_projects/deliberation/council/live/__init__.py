@@ -1,1 +1,5 @@
-"""A session as everybody sees it now, and the door of the room."""
+"""The live view of a running session, and check-in by QR code at the door.
+
+The session's public state is stored as JSON for browsers to poll. Start with `watch.py` for the polling; `bells.py`
+signals changes between worker processes and `door_rules.py` defines the check-in codes.
+"""

@@ -1,9 +1,9 @@
-"""That a session changed is told between the web workers of a machine through memory they share, after the commit.
+"""Signal session changes between the web workers of one host through shared memory, after the commit.
 
-A file of 8-byte marks in the data folder, mapped by every process. Each session has its place by its code; two that
-share one only cause a question too many. The mark is new and random at each ring, so that none is mistaken for another
-and nothing need be read before writing. What is lost (a crash between commit and ring, another machine) the workers
-find by asking the database every few seconds (`watch`).
+Every process memory-maps a file of 8-byte markers in the data folder. A session's slot is a hash of its code; a
+collision only causes an extra query. Each signal writes a new random marker, so writers need not read first.
+Signals that are lost (a crash after the commit, another host) are covered by `watch`, which queries the database
+every few seconds.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ _PENDING = "sessions_changed"
 
 
 class Bells:
-    """One process's view of the marks; None where the folder cannot be written: then the database is asked."""
+    """One process's mapping of the shared change markers.
+
+    If the file is unusable, callers fall back to the database.
+    """
 
     def __init__(self, path: Path) -> None:
         self._marks: mmap.mmap | None = None
@@ -50,13 +53,13 @@ class Bells:
             os.close(handle)
 
     def ring(self, code: str) -> None:
-        """Something of that session changed."""
+        """Signal that the session with this code changed, by writing a new random marker."""
         if self._marks is not None:
             at = _place(code)
             self._marks[at : at + WIDTH] = os.urandom(WIDTH)
 
     def mark(self, code: str) -> bytes | None:
-        """What stands at the session's place now."""
+        """Return the session's current change marker, or None if shared memory is unavailable."""
         if self._marks is None:
             return None
         at = _place(code)
@@ -68,7 +71,7 @@ def _place(code: str) -> int:
 
 
 def bells() -> Bells:
-    """This process's, opened when first asked for."""
+    """Return this process's `Bells`, opening it on first use."""
     made = current_app.extensions.get("session_bells")
     if made is None:
         made = Bells(current_app.extensions["settings"].home / FILE)
@@ -78,7 +81,7 @@ def bells() -> Bells:
 
 
 def ring_after_commit(code: str) -> None:
-    """Remember to ring when the transaction of now is committed."""
+    """Signal a change to the session with this code once the current transaction commits."""
     db.session().info.setdefault(_PENDING, set()).add(code)
 
 

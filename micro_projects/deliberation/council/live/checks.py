@@ -1,4 +1,4 @@
-"""What is seen of sessions, and who spoke: on the data, for the doctor."""
+"""Integrity checks on sessions' live state and speeches, run by the `doctor` command."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ CHECK = "sessions as seen"
 
 
 def seen() -> Iterator[Finding]:
-    """Each session can be watched; what is seen of one that people are at is what its rows say."""
+    """Yield a finding for each session with no stored live state, or running with one that differs from its rows."""
     for session in live_queries.unseen():
         yield Finding(CHECK, f"session {session.code}: nothing is kept for those who watch")
     running = select(CouncilSession).where(CouncilSession.state.in_(("checking_in", "open")))
@@ -32,7 +32,7 @@ def seen() -> Iterator[Finding]:
 
 
 def spoken() -> Iterator[Finding]:
-    """Nobody spoke who was not there, and nobody speaks in a session that is over."""
+    """Yield a finding for each speech by an absent member, or left unfinished in a session that is not open."""
     here = exists().where(
         Attendance.session_id == Speech.session_id,
         Attendance.person_id == Speech.person_id,
@@ -57,7 +57,7 @@ def spoken() -> Iterator[Finding]:
 
 
 def paused() -> Iterator[Finding]:
-    """A speech waits only while a point of order is heard; nobody spoke on what they had stood aside from."""
+    """Yield a finding for each speech paused without a running point of order, or given by a recused member."""
     point = aliased(Speech)
     heard = exists().where(
         point.session_id == Speech.session_id,

@@ -1,4 +1,4 @@
-"""Checking in at the door: a signed-in member who scanned the code that stood there a moment ago."""
+"""Check-in at the door by a signed-in member who scans the rotating QR code."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from micro_projects.web.access import permit
 
 @in_session
 def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetime) -> None:
-    """A member is in the room: they themselves scanned a code that held. Nobody can do it for another."""
+    """Check the member `by` in as present in person.
+
+    Raises `Refused` unless `scan` is their own recent scan token.
+    """
     permit(by, "session.check_in_at_door", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), live_refusals.NOT_CHECKING_IN)
     require(
@@ -30,13 +33,16 @@ def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetim
 
 
 def scan_of(by: Actor, session: CouncilSession, code: str, now: datetime) -> str:
-    """What the page opened by a scan may send; refused when the code does not hold."""
+    """Exchange a scanned door code for the member's check-in token.
+
+    Raises `Refused` if the code is wrong or expired.
+    """
     permit(by, "session.check_in_at_door", session.place_id, session.path)
     require(door_rules.holds(secret(), session.code, code, now), live_refusals.DOOR_CODE_OLD)
     return door_rules.scan(secret(), session.code, by.id, now)
 
 
 def secret() -> str:
-    """The application's own key, which signs forms and sign-ins too."""
+    """Return the application's secret key, which signs door codes as well as forms and sign-in cookies."""
     key: str = current_app.extensions["settings"].secret_key
     return key

@@ -1,4 +1,4 @@
-"""The code at the door: which half minute it is, and how long a code and a scan hold. Pure."""
+"""Pure functions that sign and verify the rotating door code and the check-in token issued for a scan."""
 
 from __future__ import annotations
 
@@ -8,35 +8,35 @@ import hmac
 from datetime import datetime
 
 SLOT_SECONDS = 30
-"""A new code each half minute; the one before still holds."""
+"""Seconds between door codes. The previous code is still accepted."""
 SCAN_SECONDS = 120
-"""How long the page that a scan opened may be pressed."""
+"""Seconds after a scan during which the member can confirm check-in."""
 
 
 def slot(now: datetime) -> int:
-    """The number of the half minute."""
+    """Return the index of the 30-second time slot containing `now`."""
     return int(now.timestamp()) // SLOT_SECONDS
 
 
 def code(secret: str, session: str, at: int) -> str:
-    """What stands in the square code of a session in a half minute: 16 letters and figures."""
+    """Return the 16-character code shown in a session's door QR code during time slot `at`."""
     return _sign(secret, "door", session, str(at))
 
 
 def holds(secret: str, session: str, given: str, now: datetime) -> bool:
-    """Whether `given` is the code of this half minute or of the one before."""
+    """Return whether `given` is the session's door code for the current or the previous time slot."""
     at = slot(now)
     return any(hmac.compare_digest(given.encode(), code(secret, session, s).encode()) for s in (at, at - 1))
 
 
 def scan(secret: str, session: str, person_id: int, now: datetime) -> str:
-    """That this person scanned a code that held, at this second: for the button of the page that it opened."""
+    """Return a signed, timestamped token proving that this person scanned a valid door code at `now`."""
     at = str(int(now.timestamp()))
     return f"{at}.{_sign(secret, 'scan', session, str(person_id), at)}"
 
 
 def scanned(secret: str, session: str, person_id: int, given: str, now: datetime) -> bool:
-    """Whether `given` says so of this person, lately."""
+    """Return whether `given` is a valid scan token for this person and session, at most `SCAN_SECONDS` old."""
     at, _, signature = given.partition(".")
     if not (at.isascii() and at.isdigit() and len(at) < 12):
         return False

@@ -1,4 +1,4 @@
-"""The door of the room: a code on a screen that changes each half minute, and the page that a scan opens."""
+"""Door check-in pages: a screen with a QR code that changes every 30 seconds, and the page that a scan opens."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def _of_the_chair(code: str) -> tuple[CouncilSession, Place]:
 @bp.get("/sessions/<code>/door")
 @allow("session.door")
 def door(code: str) -> Any:
-    """For a tablet at the door: scan to check in."""
+    """Show the check-in QR code, for a tablet at the door of the meeting room."""
     session, place = _of_the_chair(code)
     return render_template(
         "deliberation/council/live/door.html",
@@ -47,7 +47,7 @@ def _slot() -> int:
 @bp.get("/sessions/<code>/door.svg")
 @allow("session.door")
 def door_code(code: str) -> Any:
-    """The square code of this half minute."""
+    """Return the session's current check-in QR code as an uncached SVG."""
     session, _ = _of_the_chair(code)
     text = door_rules.code(door_actions.secret(), session.code, _slot())
     base: str = current_app.extensions["settings"].base_url
@@ -61,7 +61,7 @@ def door_code(code: str) -> Any:
 @bp.get("/sessions/<code>/door/<given>")
 @allow("session.check_in_at_door")
 def scanned(code: str, given: str) -> Any:
-    """What a scan opens: one large button."""
+    """Verify a scanned door code and show the button that confirms check-in."""
     session, place = queries.session_and_place(code)
     require(session.state in ("checking_in", "open"), live_refusals.NOT_CHECKING_IN)
     scan = door_actions.scan_of(get_actor(), session, given, now())
@@ -71,7 +71,7 @@ def scanned(code: str, given: str) -> Any:
 @bp.post("/sessions/<code>/door")
 @allow("session.check_in_at_door")
 def check_in_at_door(code: str) -> Any:
-    """I am here."""
+    """Check the current member in with their scan token and redirect to their seat page."""
     session = queries.session(code)
     with begin_write() as at:
         door_actions.check_in_at_door(get_actor(), session, request.form.get("scan", "")[:80], at)

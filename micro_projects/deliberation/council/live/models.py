@@ -1,4 +1,4 @@
-"""What is seen of a running session, as the last act left it."""
+"""The table that stores each session's live public state."""
 
 from datetime import datetime
 
@@ -10,14 +10,14 @@ from micro_projects.extensions import Base
 
 
 class SessionLive(Base):
-    """One row for each session: what pages that watch it show, and a number that grows with each act."""
+    """A session's live public state, with a version number that every change increments."""
 
     __tablename__ = "session_live"
 
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"), primary_key=True)
     version: Mapped[int]
     state: Mapped[str]
-    """Canonical JSON of `live.state`."""
+    """Canonical JSON of `live.state.state`."""
     at: Mapped[datetime]
 
 

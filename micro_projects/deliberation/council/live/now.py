@@ -1,4 +1,4 @@
-"""What everybody at a session sees now: one row with a version, written by the act that changed it."""
+"""Maintain a session's stored live state, in the same transaction as each command that changes the session."""
 
 from __future__ import annotations
 
@@ -31,10 +31,9 @@ _together: ContextVar[bool] = ContextVar("several acts of one press", default=Fa
 
 
 def in_session(action: Callable[P, T]) -> Callable[P, T]:
-    """Mark an act that changes a session: after it, within its transaction, what follows from it by itself is done.
+    """Decorate a command that changes a session, so that `settle` runs after it in the same transaction.
 
-    Who may no longer speak loses the floor, a quorum lost or found again is noted, what is seen is written anew.
-    The act has parameters named `by`, `session` and `now`.
+    The command must have parameters named `by`, `session` and `now`.
     """
     signature = inspect.signature(action)
 
@@ -51,7 +50,7 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
 
 @contextmanager
 def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None]:
-    """Several acts of one press, such as four members who leave: what follows from them is done once, at its end."""
+    """Batch several `in_session` commands, such as four members leaving, and call `settle` only once, at the end."""
     before = _together.set(True)
     try:
         yield
@@ -61,7 +60,11 @@ def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None
 
 
 def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """What follows from any change of a session, whoever made it."""
+    """Apply the consequences of any change to a session.
+
+    Records a lost or regained quorum, ends the speeches of members who may no longer speak, and rewrites the live
+    state.
+    """
     db.session.flush()
     hall = halls.load_session_state(session)
     _note_quorum(by, hall, now)
@@ -72,29 +75,29 @@ def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
 
 
 def publish(session: CouncilSession, now: datetime) -> None:
-    """Write what is seen of a session, one version higher."""
+    """Rebuild and store a session's live state, incrementing its version."""
     db.session.flush()
     _write(halls.load_session_state(session), speaking_queries.floor(session), now)
 
 
 def publish_called(session: CouncilSession, items: list[AgendaItem], now: datetime) -> None:
-    """The same in the act that calls it with this agenda."""
+    """Store the initial live state of a session that was just convened with the agenda `items`."""
     _write(halls.as_called(session, items), Floor([], {}), now)
 
 
 def write_missing(now: datetime) -> None:
-    """Write what is seen of sessions that have no such row: those called before there were any."""
+    """Create the live state of sessions that have none because they predate that table."""
     for session in live_queries.unseen():
         publish(session, now)
 
 
 def state(session: CouncilSession) -> dict[str, Any]:
-    """What is public of a session, from what is kept: its row says the same after every act."""
+    """Compute a session's public state from its rows. After any command it must equal the stored live state."""
     return live_state.state(halls.load_session_state(session), speaking_queries.floor(session))
 
 
 def _note_quorum(by: Actor, hall: SessionState, now: datetime) -> None:
-    """Since when an open session has no quorum; the clock adjourns it when nobody comes back (jobs)."""
+    """Record when an open session loses or regains its quorum. The scheduler adjourns it if the loss lasts."""
     session, count = hall.session, hall.count()
     if session.state != "open" or count.met == (session.quorum_lost_at is None):
         return

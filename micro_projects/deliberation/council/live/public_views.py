@@ -1,4 +1,4 @@
-"""What everybody may watch of a session: the wall, a phone, the answer to those who ask whether it changed."""
+"""Public live views of a session: the projector page, the mobile page and the polling endpoint."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from micro_projects.web.context import now
 @bp.get("/sessions/<code>/projector")
 @allow("session.read")
 def projector(code: str) -> Any:
-    """For the wall: what is dealt with, the motion, the quorum, who speaks, the result. Nothing to press."""
+    """Show the read-only projector view of a session: current item, motion, quorum, speaker and result."""
     return _watched("deliberation/council/live/projector.html", code)
 
 
 @bp.get("/sessions/<code>/live")
 @allow("session.read")
 def live_page(code: str) -> Any:
-    """The same for the phone of anybody who follows the session."""
+    """Show the read-only live view of a session for mobile phones."""
     return _watched("deliberation/council/live/live.html", code)
 
 
@@ -36,10 +36,11 @@ def _watched(template: str, code: str) -> str:
 @bp.get("/sessions/<code>/state")
 @allow("session.read")
 def state(code: str) -> Any:
-    """The session's public state, for pages that ask each second.
+    """Return a session's public state as JSON, for pages that poll every second.
 
-    304 from memory while the asker's tag is the newest; nobody's sign-in is looked at. `view` adds the drawn part of
-    the wall or of a phone; an empty one (the seat's and the chair's page) only asks whether anything changed.
+    Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` argument
+    of ``wall`` or ``phone`` adds that view's rendered HTML; the seat and chair pages omit it and only detect
+    changes.
     """
     seen, view = live_watch.newest(code), request.args.get("view", "")
     tag = seen.tag_shown

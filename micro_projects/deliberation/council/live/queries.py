@@ -1,4 +1,4 @@
-"""Reading running sessions for the clock and for those whose role changed meanwhile."""
+"""Queries on running sessions, for scheduled jobs and for handling membership changes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 
 
 def without_quorum() -> Sequence[CouncilSession]:
-    """Open sessions that wait for their quorum: one statement."""
+    """Return all open sessions that have lost their quorum."""
     query = select(CouncilSession).where(
         CouncilSession.state == "open", CouncilSession.quorum_lost_at.is_not(None)
     )
@@ -22,7 +22,7 @@ def without_quorum() -> Sequence[CouncilSession]:
 
 
 def running_in(place_id: int) -> Sequence[CouncilSession]:
-    """A community's sessions that people watch now."""
+    """Return a community's sessions that are checking members in or are open."""
     return db.session.scalars(*_running_in(place_id)).all()
 
 
@@ -34,7 +34,7 @@ def _running_in(place_id: int) -> Select[CouncilSession]:
 
 
 def unseen() -> Sequence[CouncilSession]:
-    """Sessions without a row of what is seen of them."""
+    """Return the sessions that have no stored live state."""
     seen = select(SessionLive.session_id)
     query = select(CouncilSession).where(CouncilSession.id.not_in(seen))
     return db.session.scalars(query.order_by(CouncilSession.id)).all()

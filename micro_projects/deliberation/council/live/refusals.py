@@ -1,4 +1,4 @@
-"""What a running session refuses at its door and to those who want to speak; the rest is in refusals.py."""
+"""Error messages for door check-in and requests to speak. The council's others are in ``council/refusals.py``."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 

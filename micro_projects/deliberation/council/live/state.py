@@ -1,6 +1,6 @@
-"""What is public of a session as it runs, as one JSON value: from it the wall, phones and the polling answer are made.
+"""Serialise a session's public state as JSON-ready data for the projector, mobile page and polling endpoint.
 
-Names, never ids of persons; of a secret vote only how many have voted. Instants are ISO 8601 in UTC.
+It contains names but never person ids, and only the turnout of a running secret vote. Times are ISO 8601 in UTC.
 """
 
 from __future__ import annotations
@@ -18,7 +18,10 @@ RUNNING = ("convened", "checking_in", "open")
 
 
 def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
-    """Everything that everybody may see of a running session; of one that is over, that it is."""
+    """Return a session's public state as a JSON-ready dict.
+
+    Items, speakers and attendance are empty once it has ended.
+    """
     session = hall.session
     running = session.state in RUNNING
     return {
@@ -39,7 +42,7 @@ def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
 
 
 def recall_until(hall: SessionState) -> datetime | None:
-    """Until when those who left are waited for; then the clock adjourns."""
+    """Return when the scheduler will adjourn a session that has lost its quorum, or None if it has not lost it."""
     session = hall.session
     if session.quorum_lost_at is None:
         return None
@@ -47,7 +50,10 @@ def recall_until(hall: SessionState) -> datetime | None:
 
 
 def _last(hall: SessionState) -> int | None:
-    """The item that was decided last: its result stays in sight until the next begins."""
+    """Return the number of the most recently decided item, or None.
+
+    Its result is displayed until the next item opens.
+    """
     decided = [i for i in hall.items if i.state == "decided"]
     return max(decided, key=lambda i: (i.state_since, i.number)).number if decided else None
 

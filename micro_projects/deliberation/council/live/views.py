@@ -1,4 +1,4 @@
-"""The session as it runs: the chair's page, a member's seat, and every act taken on them."""
+"""The chair's page and a member's seat page for a running session, with their form handlers."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/sessions/<code>/chair")
 @allow("session.chair")
 def chair(code: str) -> Any:
-    """The moderator's page: who is here, have we quorum, what are we voting on."""
+    """Show the moderator's page for running a session: attendance, quorum and the current vote."""
     return chair_page(code)
 
 
@@ -69,7 +69,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
 @bp.get("/sessions/<code>/seat")
 @allow("session.seat")
 def seat(code: str) -> Any:
-    """A member's page: my recusals, what is dealt with now, my vote."""
+    """Show a member's page for a session: their recusals, the current item and their vote."""
     return seat_page(code)
 
 
@@ -96,7 +96,9 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
 
 
 def again(code: str, own: bool, form: Form) -> Page:
-    """The page of a small form that was refused: what is wrong with it stands at the top."""
+    """Return a callback that redisplays the seat page (if `own`) or the chair's page with a form's errors at the
+    top.
+    """
     page = seat_page if own else chair_page
     return lambda refused: page(code, extra=format_refusal_lines(refused) or said_wrong(form))
 
@@ -112,9 +114,10 @@ def chosen(name: str, among: Collection[str]) -> str:
 
 
 def ticked() -> list[int]:
-    """The members ticked on the page; oneself where the page has none.
+    """Return the person ids of the members selected in the submitted form; empty if none were.
 
-    A page that renews itself sends with each the name that stood there: what is recorded is what was seen.
+    The page refreshes itself, so it submits the name displayed with each token. Raises `Refused` if a token is
+    unknown or does not match its name.
     """
     tokens = [token for token in request.form.getlist("member")[:200] if token]
     known = queries.named(tokens)
@@ -124,7 +127,7 @@ def ticked() -> list[int]:
 
 
 def others() -> list[int]:
-    """Everybody whom the form lists but those ticked on it, each as seen: a token and the name beside it."""
+    """Return the person ids of the members that the submitted form lists but that were not selected."""
     seen = dict(line.partition(" ")[::2] for line in request.form.getlist("listed")[:200])
     known, out = queries.named(list(seen)), set(ticked())
     _require_seen(seen.items(), known)
@@ -132,7 +135,7 @@ def others() -> list[int]:
 
 
 def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int, str]]) -> None:
-    """Each token is of whom the page named beside it: by their name, or by name and seat where that is needed."""
+    """Raise `Refused` (409) unless each submitted (token, displayed name) pair identifies the same member."""
     unlike = {(token, name) for token, name in seen if token not in known or known[token][1] != name}
     if unlike:
         members = member_queries.members_of(queries.session((request.view_args or {})["code"]))
@@ -141,7 +144,11 @@ def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int
 
 
 def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
-    """The members ticked; oneself, a member, where the form offers nobody to pick. And whether it is oneself."""
+    """Return the selected members' person ids, and whether they default to the current user.
+
+    The default applies when a council member submits a form without a member picker. Otherwise an empty selection
+    raises `Refused` (422).
+    """
     people = ticked()
     own = "picks" not in request.form and get_actor().holds(frozenset({"council_member"}), session.path)
     require(people or own, refusals.NOBODY_CHOSEN)
@@ -151,7 +158,7 @@ def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
 @bp.post("/sessions/<code>/begin")
 @allow("session.begin")
 def begin(code: str) -> Any:
-    """Begin the check-in."""
+    """Start check-in for a session."""
     session = queries.session(code)
     with begin_write() as at:
         actions.begin(get_actor(), session, at)
@@ -161,7 +168,7 @@ def begin(code: str) -> Any:
 @bp.post("/sessions/<code>/attendance")
 @allow("session.check_in")
 def check_in(code: str) -> Any:
-    """Members ticked by the chair, or oneself online."""
+    """Check in the members the chair selected (or all but those), or the current member as attending online."""
     session = queries.session(code)
     if request.form.get("channel") == "others":
         with begin_write() as at:
@@ -177,7 +184,7 @@ def check_in(code: str) -> Any:
 @bp.post("/sessions/<code>/leave")
 @allow("session.leave")
 def leave(code: str) -> Any:
-    """Members ticked by the chair, or oneself."""
+    """Record that the members the chair selected, or the current member, have left the session."""
     session = queries.session(code)
     people, own = ticked_or_me(session)
     with begin_write() as at, live.together(get_actor(), session, at):
@@ -189,7 +196,7 @@ def leave(code: str) -> Any:
 @bp.post("/sessions/<code>/recusals")
 @allow("session.recuse")
 def recuse(code: str) -> Any:
-    """Stand aside from an item; the chair may record a member's word."""
+    """Recuse the current member, or the members the chair selected, from an agenda item."""
     session, form = queries.session(code), Recuse()
     people, own = ticked_or_me(session)
     item = queries.item(session.id, require_found(parse_integer(form.item.data or ""), refusals.WRONG_CHOICE))
@@ -204,7 +211,7 @@ def recuse(code: str) -> Any:
 @bp.post("/sessions/<code>/open")
 @allow("session.open")
 def open_session(code: str) -> Any:
-    """Open it; refused below quorum."""
+    """Open a session, provided that it has a quorum."""
     session = queries.session(code)
     with begin_write() as at:
         actions.open_session(get_actor(), session, at)
@@ -214,7 +221,7 @@ def open_session(code: str) -> Any:
 @bp.post("/sessions/<code>/items/<int:number>/open")
 @allow("item.open")
 def open_item(code: str, number: int) -> Any:
-    """Begin an item."""
+    """Open an agenda item for discussion."""
     session = queries.session(code)
     item = queries.item(session.id, number)
     with begin_write() as at:
@@ -225,7 +232,7 @@ def open_item(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/items/<int:number>/put-off")
 @allow("item.put_off")
 def put_off(code: str, number: int) -> Any:
-    """Leave an item for the next session."""
+    """Postpone an agenda item to the next session."""
     session = queries.session(code)
     item = queries.item(session.id, number)
     with begin_write() as at:
@@ -236,7 +243,7 @@ def put_off(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/close")
 @allow("session.close")
 def close(code: str) -> Any:
-    """Close it; its minutes are drafted."""
+    """Close a session, which drafts its minutes, and redirect to them."""
     session = queries.session(code)
     with begin_write() as at:
         actions.close(get_actor(), session, at)
@@ -246,7 +253,7 @@ def close(code: str) -> Any:
 @bp.post("/sessions/<code>/adjourn")
 @allow("session.adjourn")
 def adjourn(code: str) -> Any:
-    """Too few are here."""
+    """Adjourn a session for lack of quorum."""
     session = queries.session(code)
     with begin_write() as at:
         actions.adjourn(get_actor(), session, at)
@@ -256,7 +263,7 @@ def adjourn(code: str) -> Any:
 @bp.post("/sessions/<code>/move")
 @allow("session.move")
 def move_session(code: str) -> Any:
-    """Hold it at another time or place, with the papers it has."""
+    """Change a session's time or venue, keeping its agenda and papers."""
     session, form = queries.session(code), MoveSession()
     return handle_form(
         form,
@@ -272,7 +279,7 @@ def move_session(code: str) -> Any:
 @bp.post("/sessions/<code>/cancel")
 @allow("session.cancel")
 def cancel(code: str) -> Any:
-    """Call it off before its time."""
+    """Cancel a session before its start time."""
     session, form = queries.session(code), Reason()
     return handle_form(
         form,

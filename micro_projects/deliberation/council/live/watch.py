@@ -1,7 +1,7 @@
-"""Answering those who watch a session: from memory while nothing changed, with one statement when something did.
+"""Per-worker cache of sessions' live state, for the polling endpoint.
 
-Each worker keeps what it last read of a session, and trusts it while nobody rang (`bells`) and for at most
-`TRUSTED` seconds, then asks once for all its watchers.
+A cached state is used until `bells` signals a change, and for at most `TRUSTED` seconds. One query then refreshes
+it for all of the worker's clients.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from micro_projects.web.i18n.locale import language
 
 TRUSTED = 3.0
 KEPT = 64
-"""Sessions a worker remembers."""
+"""Maximum number of sessions that a worker caches."""
 VIEWS = {
     "wall": "deliberation/council/live/_live_wall.html",
     "phone": "deliberation/council/live/_live_phone.html",
@@ -41,7 +41,7 @@ VIEWS = {
 
 @dataclass
 class Seen:
-    """What a worker last read of a session."""
+    """Cached live state of one session, with its ETag and rendered HTML."""
 
     version: int
     text: str
@@ -50,20 +50,20 @@ class Seen:
     tag: str = ""
     state: dict[str, Any] = field(default_factory=dict)
     drawn: dict[tuple[str, str], str] = field(default_factory=dict)
-    """HTML by view and language, drawn once."""
+    """Rendered HTML, cached by view and language."""
 
     def __post_init__(self) -> None:
         self.state = json.loads(self.text)
-        # the state's own hash too: after a restore a number may come again
+        # Include a hash of the state: version numbers can repeat after a backup is restored.
         self.tag = f"{self.version}-{hashlib.sha256(self.text.encode()).hexdigest()[:8]}"
 
     @property
     def tag_shown(self) -> str:
-        """The tag of what a reader of the request's language has before them."""
+        """The ETag of this state in the request's language."""
         return f"{self.tag}-{language()}"
 
     def html(self, view: str) -> Markup:
-        """The part of the page that all watchers share, in the request's language."""
+        """Return the cached HTML fragment of `view` in the request's language, which all viewers share."""
         key = (view, language())
         if key not in self.drawn:
             template = current_app.jinja_env.get_template(VIEWS[view])
@@ -78,17 +78,17 @@ class Seen:
 
 
 def hour(instant: str, seconds: bool = False) -> str:
-    """``15:42``, or ``15:42:30``, of an instant of the state."""
+    """Format an ISO 8601 timestamp as local time: ``15:42``, or ``15:42:30`` with `seconds`."""
     local = datetime.fromisoformat(instant).astimezone(ZONE)
     return f"{local:%H:%M:%S}" if seconds else f"{local:%H:%M}"
 
 
 INSTANTS = {"when": datetime.fromisoformat, "hour": hour}
-"""How the templates read the state's instants."""
+"""Template helpers for the timestamps in the live state."""
 
 
 class Watch:
-    """What this worker knows of the sessions that are watched."""
+    """Thread-safe cache of the live state of recently polled sessions, one per worker."""
 
     def __init__(self, rung: Bells) -> None:
         self._bells = rung
@@ -97,7 +97,10 @@ class Watch:
         self._asking: dict[str, threading.Lock] = {}
 
     def newest(self, code: str) -> Seen:
-        """The session as it is now: from memory, or read anew by one thread for all; refused (404) without one."""
+        """Return a session's live state from the cache, letting a single thread reload it if stale.
+
+        Raises `Refused` (404) if there is no such session.
+        """
         known = self._fresh(code)
         if known is not None:
             return known
@@ -121,7 +124,7 @@ class Watch:
         mark, at = (
             self._bells.mark(code),
             time.monotonic(),
-        )  # before reading: who rings meanwhile is heard again
+        )  # read the marker first, so that a concurrent change triggers another reload
         version, text = read(code)
         known = self._known.get(code)
         if known is None or (known.version, known.text) != (version, text):
@@ -136,7 +139,7 @@ class Watch:
 
 
 def read(code: str) -> tuple[int, str]:
-    """A session's number and state: the one statement."""
+    """Query a session's live state and return (version, JSON text). Raises `Refused` (404) if there is none."""
     query = (
         select(SessionLive.version, SessionLive.state)
         .join(SubjectRow, SubjectRow.id == SessionLive.session_id)
@@ -147,7 +150,11 @@ def read(code: str) -> tuple[int, str]:
 
 
 def newest(code: str) -> Seen:
-    """The session as this worker knows it now. Only for who has read nothing yet: what it reads, others are told."""
+    """Return a session's live state from this worker's cache.
+
+    Call it before any other query in the request: what it loads is served to other clients, so it must not come
+    from an older database snapshot.
+    """
     watch = current_app.extensions.get("session_watch")
     if watch is None:
         watch = current_app.extensions.setdefault("session_watch", Watch(bells()))
@@ -156,8 +163,8 @@ def newest(code: str) -> Seen:
 
 
 def shown_of(code: str) -> dict[str, Any]:
-    """What a page that watches a session needs of it: as seen, what time it is there, how instants are read.
+    """Return the template variables for a page that polls a session: live state, server time and time helpers.
 
-    Read with the rest of the page, not from memory: under a later tag than its own, a page would not be renewed.
+    Bypasses the cache: a page given a newer ETag than its own content would never refresh.
     """
     return {"seen": Seen(*read(code), None, 0.0), "now": now(), **INSTANTS}

@@ -1,4 +1,4 @@
-"""Minutes: drafted from what happened, corrected, signed by the chair and two members drawn by lot, standing."""
+"""Commands for minutes: draft, correct, sign (the chair and two randomly drawn members) and finalise."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ SOON = timedelta(minutes=5)
 
 @dataclass(frozen=True, slots=True)
 class StoodMotion:
-    """What a session decided about one subject, as told when its minutes stand."""
+    """A session's decision on one subject, as passed to `minutes_finalized` listeners."""
 
     purpose: str
     subject_id: int | None
@@ -67,7 +67,10 @@ class StoodMotion:
 
 
 def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
-    """The program drafts the minutes when a session that was opened has ended; those who came are told."""
+    """Generate and return the draft minutes of a session that has ended, and notify those who attended.
+
+    The chair becomes a signer; so do the attending members if there are too few for a random draw.
+    """
     hall = halls.load_session_state(session)
     paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, hall))]
     minutes = Minutes(
@@ -96,7 +99,10 @@ def _deadline(session: CouncilSession, now: datetime) -> datetime:
 
 
 def _drawable(hall: halls.SessionState, minutes: Minutes) -> list[int]:
-    """Attendees other than the chair; in the second round, without those who let the first deadline pass."""
+    """Return the person ids eligible to be drawn as signers: attendees other than the chair.
+
+    A second round excludes the first round's signers if enough others remain.
+    """
     there = hall.there - {hall.session.chair_id}
     came = [p for p in hall.came if p in there]
     earlier = {line.person_id for line in queries.sign_lines(hall.session.id) if line.round < minutes.round}
@@ -105,7 +111,11 @@ def _drawable(hall: halls.SessionState, minutes: Minutes) -> list[int]:
 
 
 def name_lot(by: Actor, session: CouncilSession, source: str, due_at: datetime | None, now: datetime) -> Lot:
-    """Name the public number that will draw the two signers, before anybody knows it; dice in the room by default."""
+    """Announce the future public number that will seed the random draw of the two signers, and return the draw.
+
+    `source` defaults to dice thrown in the room and `due_at` to about five minutes from now. Raises `Refused` if a
+    draw already exists or is not needed, or `due_at` is not in the future.
+    """
     permit(by, "minutes.name_lot", session.place_id, session.path)
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted" and minutes.lot_id is None, refusals.LOT_NAMED)
@@ -124,7 +134,7 @@ def _prepare(
     due_at: datetime,
     now: datetime,
 ) -> Lot:
-    """Among those who are members still, and so can sign, where enough are left for a lot."""
+    """Create and return the random draw of signers, limited to current members if enough of `people` still are."""
     sitting = {m.person_id for m in queries.members(session.place_id, now.astimezone(ZONE).date())}
     able = [one for one in people if one in sitting]
     among = able if len(able) >= rules.SIGNERS else people
@@ -134,7 +144,10 @@ def _prepare(
 
 
 def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime) -> bool:
-    """Enter the number; the second, equal entry by somebody else draws. True when drawn."""
+    """Enter the public number for the draw of signers; return True if this entry completed the draw.
+
+    The draw runs once a second person enters the same number.
+    """
     permit(by, "minutes.enter_number", session.place_id, session.path)
     minutes = minutes_of(session)
     lot = require_found(db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT)
@@ -142,7 +155,7 @@ def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime)
 
 
 def signers_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
-    """The lot was drawn: its first two sign."""
+    """Make the first two people of a completed random draw the signers of the minutes, unless the draw is obsolete."""
     session = db.session.get_one(CouncilSession, lot.subject_id)
     minutes = minutes_of(session)
     if minutes.lot_id == lot.id and session.state == "minutes_drafted":
@@ -162,12 +175,16 @@ def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
 
 
 def minutes_of(session: CouncilSession) -> Minutes:
-    """The minutes of a session; refused while there are none."""
+    """Return a session's minutes. Raises `Refused` (404) if they have not been drafted."""
     return require_found(queries.minutes(session.id), refusals.NO_SESSION)
 
 
 def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: datetime) -> Suggestion:
-    """A member, there or not, or the chair asks for a correction: how the whole paragraph should read, in Chinese."""
+    """Propose a correction to draft minutes and return it. `text` is the entire paragraph as it should read, in
+    Chinese.
+
+    Open to the moderator and to any member, whether or not they attended.
+    """
     permit(by, "minutes.suggest", session.place_id, session.path)
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
@@ -197,14 +214,17 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
 
 
 def may_suggest(who: Actor, session: CouncilSession) -> bool:
-    """The council's members, whether they were there or not, and who chairs."""
+    """Return whether `who` may propose corrections to the minutes: any council member or moderator."""
     return who.holds(frozenset({"council_member", "moderator"}), session.path)
 
 
 def decide_suggestion(
     by: Actor, session: CouncilSession, number: int, accept: bool, note: str, now: datetime
 ) -> None:
-    """The moderator accepts or rejects a correction, with a note; the draft and the correction are both kept."""
+    """Accept or reject a proposed correction to the minutes.
+
+    Rejection requires a note; the draft is never altered.
+    """
     permit(by, "minutes.decide_suggestion", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
     row = next((s.row for s in queries.suggestions(session.id) if s.row.number == number), None)
@@ -220,12 +240,14 @@ def decide_suggestion(
 
 
 def drafts_of(minutes: Minutes) -> list[str]:
-    """The draft's paragraphs in Chinese: the binding words."""
+    """Return the paragraphs of the draft minutes in Chinese, the binding language."""
     return [chinese(paragraph) for paragraph in json.loads(minutes.paragraphs)]
 
 
 def text_of(minutes: Minutes, corrections: Sequence[queries.Correction]) -> str:
-    """The binding text: the draft's paragraphs, each with the corrections accepted below it."""
+    """Return the binding text of the minutes: the numbered draft paragraphs, each followed by its accepted
+    corrections.
+    """
     lines = []
     for number, paragraph in enumerate(drafts_of(minutes), 1):
         lines.append(f"{number}. {paragraph}")
@@ -238,12 +260,15 @@ def text_of(minutes: Minutes, corrections: Sequence[queries.Correction]) -> str:
 
 
 def hash_of(text: str) -> bytes:
-    """What signatures are over."""
+    """Return the SHA-256 digest of the minutes' text, which signatures refer to."""
     return hashlib.sha256(text.encode()).digest()
 
 
 def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
-    """A signer signs the minutes as corrected; True when with it they stand."""
+    """Sign the minutes as currently corrected; return True if this signature made them final.
+
+    Raises `Refused` if corrections are pending, or `by` is not a signer or has already signed this text.
+    """
     permit(by, "minutes.sign", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.MINUTES_STAND)
     minutes = minutes_of(session)
@@ -263,7 +288,10 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
 def _stand_if_signed(
     by: Actor, session: CouncilSession, minutes: Minutes, text_hash: bytes, act: str, now: datetime
 ) -> bool:
-    """Whether all have signed, or all but a chair who has left office: then they stand, with that reservation."""
+    """Finalise the minutes if all signers have signed `text_hash`, and return whether they were finalised.
+
+    If only a chair who has left office is missing, they are finalised with a reservation.
+    """
     lines = [s for s in queries.sign_lines(session.id) if s.round == minutes.round]
     drawn, missing = sum(s.part == "member" for s in lines), [s for s in lines if s.text_hash != text_hash]
     if any(s.part == "member" for s in missing):
@@ -279,7 +307,11 @@ def _stand_if_signed(
 
 
 def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """The clock: signatures are missing at the deadline. Once the signers are redrawn; then the minutes stand."""
+    """Handle minutes that are not fully signed at their deadline; run by the scheduler.
+
+    The first time, new signers are drawn and a new deadline is set. The second time, the minutes become final with
+    a reservation.
+    """
     permit(by, "minutes.deadline", session.place_id, session.path)
     minutes = minutes_of(session)
     if minutes.round > 1:
@@ -299,13 +331,15 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     if len(people) <= rules.SIGNERS:
         _signers_are(session, minutes, people, now)
     else:
-        # the number that the first lot named is known by now
+        # The first draw's number is public by now, so a new one is needed.
         _prepare(by, session, minutes, people, DICE, places.due_after(now, 1), now)
     journal.write_audit_entry(by, "minutes.redraw", session.ref, now)
 
 
 def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
-    """The minutes stand: disclosed in full, and those who wait for them (D2) are told."""
+    """Finalise the minutes: publish them in full, notify attendees and emit `minutes_finalized`, which D2 waits
+    for.
+    """
     minutes.stood_at = now
     hall = halls.load_session_state(session)
     decided = _stood_motions(hall)

@@ -1,4 +1,4 @@
-"""Drafting the minutes as prose from what was kept of a session. Pure: the record comes in as it was read."""
+"""Pure functions that turn a session's `Record` into the text of its minutes."""
 
 from __future__ import annotations
 
@@ -17,16 +17,18 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 Paragraph: TypeAlias = list[dict[str, Any]]
-"""A list of kept sentences (`wording.kept`)."""
+"""A paragraph as stored: a list of serialised messages (see `wording.kept`)."""
 
 
 def correction(text: str, name: str) -> Sentence:
-    """An accepted correction, below its paragraph."""
+    """Build the sentence that shows an accepted correction, proposed by `name`, below its paragraph."""
     return build_message(words.CORRECTION, text=text, name=name)
 
 
 def draft(record: Record) -> list[Paragraph]:
-    """How it was held, who was there, who came and went, each item, how it ended."""
+    """Return the paragraphs of the minutes: time and venue, attendance, arrivals and departures, items, and
+    closing.
+    """
     told = [_how(record), _present(record), _on_the_way(record), *items(record)]
     if not record.hall.items:
         told.append([build_message(words.NOTHING)])
@@ -67,7 +69,7 @@ def _present(record: Record) -> list[Sentence]:
 
 
 def _at_opening(record: Record) -> list[Attendance]:
-    """Members who were there when the session was opened, in the order of seats."""
+    """Return the attendance rows of the members present when the session opened, in seat order."""
     hall, opened = record.hall, record.hall.session.opened_at
     assert opened is not None
     there = {
@@ -79,7 +81,7 @@ def _at_opening(record: Record) -> list[Attendance]:
 
 
 def _on_the_way(record: Record) -> list[Sentence]:
-    """Who came and left after the opening, and the quorum lost and found, as it happened."""
+    """Return sentences for arrivals, departures and quorum changes after the opening, in chronological order."""
     hall, session = record.hall, record.hall.session
     assert session.opened_at is not None
     moves = []
@@ -103,7 +105,7 @@ def _on_the_way(record: Record) -> list[Sentence]:
 
 
 def _end(start: datetime, end: datetime) -> Any:
-    """When it ended: the hour, and the day when that is another."""
+    """Return the end time as a message argument: ``HH:MM``, or a full timestamp if it falls on a later day."""
     same = start.astimezone(ZONE).date() == end.astimezone(ZONE).date()
     return _clock(end) if same else {"moment": end.isoformat()}
 
@@ -117,7 +119,7 @@ def _named(text: str, names: Sequence[str]) -> list[Sentence]:
 
 
 def listed(names: Iterable[str]) -> dict[str, list[str]]:
-    """Names as they are kept: put together in the reader's language."""
+    """Wrap names as a message argument that is joined into a list in the reader's language."""
     return {"names": list(names)}
 
 

@@ -1,4 +1,4 @@
-"""The items of minutes: papers, who stood aside and why, who spoke, what was moved and what became of it. Pure."""
+"""Pure functions that draft the minutes of each agenda item: papers, recusals, speakers, motions and results."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def items(record: Record) -> Iterator[list[Sentence]]:
-    """A paragraph for an item's head, one for its discussion, one for each motion; recusals first."""
+    """Yield the paragraphs for every agenda item: heading, recusal motions, discussion, then the other motions."""
     for item in record.hall.items:
         motions = record.hall.motions_on(item)
         yield _head(record, item)
@@ -43,7 +43,7 @@ def _why_put_off(hall: SessionState, item: AgendaItem, motions: list[Motion], ta
 
 
 def _quoted(msgid: str, facts: str) -> dict[str, Any]:
-    """A sentence within a sentence."""
+    """Wrap a stored message (id and JSON arguments) as an argument of another message."""
     return {"msgid": msgid, "facts": json.loads(facts)}
 
 
@@ -73,7 +73,7 @@ def _unstopped(text: str) -> str:
 
 
 def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
-    """Who had the floor, in order; who spoke one after the other stands in one sentence."""
+    """Return sentences naming an item's speakers in order; consecutive ordinary speakers share one sentence."""
     given = sorted(
         (
             (s.given_at, s.number, s)
@@ -139,7 +139,7 @@ def _opener(hall: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
 
 
 def _replaces(hall: SessionState, item: AgendaItem, motion: Motion) -> bool:
-    """Whether a motion is one that a carried amendment has changed."""
+    """Return whether `motion` is the new text of a main motion that resulted from a carried amendment."""
     return motion.kind == "main" and any(
         other.kind == "amendment"
         and other.state == "carried"
@@ -178,7 +178,7 @@ def _by_name(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sente
         names = [v.name for v in votes if v.choice == choice]
         if names:
             said.append(build_message(words.BY_NAME[choice], names={"names": names}))
-    aside = hall.recusals.get(item.id, ())  # also those who are members no more
+    aside = hall.recusals.get(item.id, ())  # includes former members
     out = {v.person_id for v in votes} | {one.person_id for one in aside} | {motion.target_id}
     at = motion.declared_at
     assert at is not None

@@ -1,4 +1,4 @@
-"""What the minutes are drafted from: everything kept about a session that has ended, read once."""
+"""Load the records of an ended session, from which its minutes are drafted."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ QUORUM = {"session.quorum_lost": False, "session.quorum_back": True}
 
 
 class QuorumChange(NamedTuple):
-    """A quorum lost while the session was open, or there again."""
+    """A moment at which an open session lost or regained its quorum."""
 
     at: datetime
     met: bool
@@ -37,7 +37,7 @@ class QuorumChange(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """One session, as its minutes tell it."""
+    """All the data needed to draft one session's minutes."""
 
     hall: SessionState
     place: str
@@ -47,13 +47,13 @@ class Record:
     challenges: Sequence[OpenChallenge]
     quorum: Sequence[QuorumChange]
     noted: frozenset[tuple[int, int]]
-    """Recusals that the chair noted from a member's word: the item's number and the member."""
+    """(item number, person id) of each recusal that the chair recorded on a member's behalf."""
     observers: int
-    """How many had a seat as observers; who they were stays at the door."""
+    """Number of observers with a seat. Their names are not published."""
 
 
 def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Record:
-    """Everything about a session; its `hall`, where that was just read."""
+    """Load the `Record` for drafting a session's minutes. Pass `hall` to reuse an already loaded session state."""
     places = observer_queries.observers(session)
     return Record(
         hall=hall or halls.load_session_state(session),
@@ -69,7 +69,7 @@ def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Rec
 
 
 def _acts(session: CouncilSession, acts: Collection[str]) -> list[tuple[JournalEntry, dict[str, Any]]]:
-    """What the journal keeps of these acts in a session, in their order."""
+    """Return a session's audit trail entries for these actions, in order, each with its decoded facts."""
     query = (
         select(JournalEntry)
         .where(

@@ -1,4 +1,4 @@
-"""The sentences of minutes, by kind of event: each thing kept of a session has its own."""
+"""Sentence templates for the minutes, one for each kind of recorded event."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ FOUND = {
     GROUNDS["firm"]: N_("系统查出%(name)s在承接单位工作或任职，依规则回避。"),
     GROUNDS["property"]: N_("系统查出%(name)s的房产或住处离项目地点不到规定的距离，依规则回避。"),
 }
-"""By the ground as it was kept, so that a ground without its sentence is a missing key."""
+"""Sentences for automatic recusals, keyed by the stored reason, so that a missing one raises `KeyError`."""
 CHALLENGED = N_("会前有人书面提出，%(name)s与本项有利害关系，应当回避。")
 MOOT = N_("%(name)s已经回避，这份申请不再表决。")
 
@@ -114,7 +114,7 @@ RESULT = {
     "to_residents": N_("扣除回避后应到不足五人，不经议事会表决，直接进入商议公开。"),
     **dict.fromkeys(("to_office", "granted", "denied"), N_("扣除回避后应到不足五人，交街道决定。")),
 }
-"""What became of a motion; an amended one is told by what it became."""
+"""Sentences for a motion's outcome, by state. An amended motion has none: its replacement is reported instead."""
 TIED = N_("票数相同，未通过。")
 
 DECIDED = N_("会议共作出%(decided)d项决定，其中通过%(carried)d项。")

@@ -1,4 +1,4 @@
-"""Minutes (会议纪要): drafted by the program, corrected by those who were there, signed, standing."""
+"""Tables for session minutes (会议纪要): the draft, corrections, signers and signatures."""
 
 from datetime import datetime
 
@@ -11,28 +11,30 @@ from micro_projects.extensions import Base
 
 
 class Minutes(Base):
-    """The minutes of one session. The draft never changes: corrections stand beside it, both are kept."""
+    """The minutes of one session. The draft is immutable; corrections are stored separately."""
 
     __tablename__ = "minutes"
 
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"), primary_key=True)
     paragraphs: Mapped[str]
-    """Canonical JSON: a list of paragraphs, each a list of kept sentences."""
+    """Canonical JSON: a list of paragraphs, each a list of serialised messages."""
     drafted_at: Mapped[datetime]
     round: Mapped[int]
-    """1, and 2 once the signers were redrawn."""
+    """Signing round: 1, or 2 after the signers were redrawn."""
     due_at: Mapped[datetime]
     lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"))
     stood_at: Mapped[datetime | None] = mapped_column(index=True)
     reservation: Mapped[bool]
-    """They stand although a signature was missing at the second deadline, or that of a chair who has left office."""
+    """Whether the minutes became final without a signature: after the second deadline, or because the chair left
+    office.
+    """
     is_withheld: Mapped[bool] = column_property(
         telling.is_withheld("session", session_id, "session.minutes", "minutes")
     )
 
 
 class Signer(Base):
-    """Who signs: the chair, and two members drawn by lot."""
+    """A person who must sign the minutes: the chair or one of two randomly drawn members."""
 
     __tablename__ = "minutes_signer"
     __table_args__ = (UniqueConstraint("session_id", "round", "person_id"),)
@@ -46,7 +48,7 @@ class Signer(Base):
 
 
 class Signature(Base):
-    """One signature, over the hash of the minutes with the corrections accepted so far."""
+    """One signature on the hash of the minutes, including the corrections accepted at that time."""
 
     __tablename__ = "minutes_signature"
     __table_args__ = (UniqueConstraint("session_id", "person_id", "text_hash"),)
@@ -59,7 +61,7 @@ class Signature(Base):
 
 
 class Suggestion(Base):
-    """An attendee's correction of one paragraph, accepted or rejected by the moderator; kept either way."""
+    """A proposed correction to one paragraph of the minutes. It is retained whether accepted or rejected."""
 
     __tablename__ = "minutes_suggestion"
     __table_args__ = (
@@ -79,7 +81,10 @@ class Suggestion(Base):
     decided_at: Mapped[datetime | None]
     note: Mapped[str] = mapped_column()
     by_name: Mapped[str] = mapped_column(server_default="")
-    """As it was then: it is part of what is signed. Empty where an older version wrote the row during an upgrade."""
+    """The proposer's name at the time, which is part of the signed text.
+
+    Empty if an older release wrote the row during an upgrade.
+    """
     text_told: Mapped[str] = column_property(
         telling.redact_column(text, "session", session_id, "session.minutes", "said")
     )

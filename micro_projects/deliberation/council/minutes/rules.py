@@ -1,4 +1,4 @@
-"""Corrections of minutes as tracked changes: what a paragraph reads now, what each correction changes in it. Pure."""
+"""Pure functions that present corrections to the minutes as tracked changes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ UNCHANGED = Refusal("minutes_unchanged", N_("这一段没有改动。"), N_("请
 
 
 class Suggested(Protocol):
-    """A correction as kept: the whole paragraph, as it should read."""
+    """A stored correction, whose `text` is the entire paragraph as it should read."""
 
     number: int
     paragraph: int
@@ -24,14 +24,16 @@ class Suggested(Protocol):
 
 
 class Tracked(NamedTuple):
-    """A correction beside its paragraph."""
+    """A correction's number and its differences from the paragraph it was proposed for."""
 
     number: int
     changes: list[Change]
 
 
 def reads(draft: str, suggested: Iterable[Suggested], at: datetime | None = None) -> str:
-    """What a paragraph read at a moment: the draft, or the correction accepted last before it; None: now."""
+    """Return a paragraph's text at the time `at` (default: now): the last correction accepted by then, or the
+    draft.
+    """
     accepted = [
         s
         for s in suggested
@@ -42,7 +44,7 @@ def reads(draft: str, suggested: Iterable[Suggested], at: datetime | None = None
 
 
 def tracked(drafts: Sequence[str], suggested: Sequence[Suggested]) -> dict[int, Tracked]:
-    """Each correction, by number, as a change of what its paragraph read when it was asked for."""
+    """Return each correction's diff against its paragraph as it read when proposed, keyed by correction number."""
     found = {}
     for one in suggested:
         beside = [s for s in suggested if s.paragraph == one.paragraph and s.number != one.number]

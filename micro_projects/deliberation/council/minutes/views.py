@@ -1,4 +1,4 @@
-"""The minutes' page: read, corrected, signed; the signers' lot."""
+"""Pages for reading, correcting and signing minutes, and for drawing their signers."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/sessions/<code>/minutes")
 @allow("session.read")
 def minutes(code: str) -> Any:
-    """The minutes, once drafted; those who were there and the signers find their acts here."""
+    """Show a session's minutes, with the correction and signing forms that the user may use."""
     return _page(code)
 
 
@@ -83,12 +83,12 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
 
 
 def _accepted(corrections: list[queries.Correction]) -> int:
-    """How many: nothing else changes the text that is signed."""
+    """Count the accepted corrections. This serves as the signed text's version, since nothing else changes it."""
     return sum(one.row.state == "accepted" for one in corrections)
 
 
 def _editing(paragraphs: int, form: Suggest) -> int:
-    """The paragraph whose words stand in the form: asked for by its number, or typed in a form given back; else 0."""
+    """Return the number of the paragraph being corrected, from the submitted form or the query string; 0 if none."""
     typed = request.args.get("paragraph", "")
     asked = form.paragraph.data or (
         int(typed) if typed.isascii() and typed.isdigit() and len(typed) < 4 else 0
@@ -103,7 +103,7 @@ def _done(code: str) -> Any:
 @bp.post("/sessions/<code>/lot")
 @allow("minutes.name_lot")
 def name_lot(code: str) -> Any:
-    """Name the number that will draw the signers."""
+    """Announce the source and time of the public number that will seed the draw of signers."""
     session, form = queries.session(code), NameLot()
     return handle_form(
         form,
@@ -116,7 +116,7 @@ def name_lot(code: str) -> Any:
 @bp.post("/sessions/<code>/lot-number")
 @allow("minutes.enter_number")
 def enter_number(code: str) -> Any:
-    """Enter the number; the second person's draws."""
+    """Enter the public number for the draw of signers. A second person's matching entry runs the draw."""
     session, form = queries.session(code), Number()
     return handle_form(
         form,
@@ -129,7 +129,7 @@ def enter_number(code: str) -> Any:
 @bp.post("/sessions/<code>/suggestions")
 @allow("minutes.suggest")
 def suggest(code: str) -> Any:
-    """Ask for a correction."""
+    """Submit a proposed correction to the minutes."""
     session, form = queries.session(code), Suggest()
     return handle_form(
         form,
@@ -143,7 +143,7 @@ def suggest(code: str) -> Any:
 @bp.post("/sessions/<code>/suggestions/<int:number>")
 @allow("minutes.decide_suggestion")
 def decide_suggestion(code: str, number: int) -> Any:
-    """Accept or reject a correction."""
+    """Accept or reject a proposed correction to the minutes."""
     session, form = queries.session(code), DecideSuggestion()
     choice = request.form.get("choice", "")
     require(choice in ("accept", "reject"), refusals.WRONG_CHOICE)
@@ -160,7 +160,7 @@ def decide_suggestion(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/sign")
 @allow("minutes.sign")
 def sign(code: str) -> Any:
-    """Sign the minutes as the page showed them."""
+    """Sign the minutes, provided that they have not changed since the page was shown."""
     session = queries.session(code)
 
     def do(at: datetime) -> None:

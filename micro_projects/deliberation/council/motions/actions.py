@@ -1,4 +1,4 @@
-"""Items and motions: opened, moved, seconded, voted by roll call, declared as the rule computed (P8, invariant 7)."""
+"""Commands to open agenda items and to move, second, amend, divide and withdraw motions (P8, invariant 7)."""
 
 from __future__ import annotations
 
@@ -43,7 +43,10 @@ REWORDED_MOTIONS = {
 
 @in_session
 def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime) -> None:
-    """Begin an item: its papers must be those the members got; the program puts its motion (P8)."""
+    """Open an agenda item, creating its automatic recusals, recusal motions and prescribed main motion (P8).
+
+    Raises `Refused` if another item is open or the subject has changed since the papers were circulated.
+    """
     permit(by, "item.open", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
@@ -66,7 +69,10 @@ def put_recusal(
     challenge: OpenChallenge,
     now: datetime,
 ) -> None:
-    """The program puts it to the vote whether a challenged member stands aside, before all else on the item."""
+    """Create the motion on whether a challenged member must be recused.
+
+    It is voted on before the item's other motions.
+    """
     text = build_message(RECUSE, name=hall.names.get(challenge.person_id, challenge.name), item=item.number)
     motion = new_motion(
         session, hall, item, "recuse", text.msgid, facts_of(text), now, target_id=challenge.person_id
@@ -75,7 +81,7 @@ def put_recusal(
 
 
 def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
-    """Whether the item still waits for this motion, about the very text that was called."""
+    """Return whether the item's subject still awaits this motion, with the text and papers that were circulated."""
     if item.purpose == rules.FREE:
         return True
     if cycle_hooks.list_due_motions_for_subject.is_implemented(item.purpose):
@@ -87,7 +93,7 @@ def papers_fresh(item: AgendaItem, place_id: int, now: datetime) -> bool:
 
 
 def is_among(item: AgendaItem, waiting: Sequence[AgendaDue]) -> bool:
-    """The same, where what waits for its purpose was read already."""
+    """Return whether the due motions `waiting` include the item's subject with unchanged motion text and papers."""
     for due in waiting:
         if due.subject.id == item.subject_id:
             return _says_the_same(item, due.text) and due.text_hash == item.paper_hash
@@ -95,7 +101,7 @@ def is_among(item: AgendaItem, waiting: Sequence[AgendaDue]) -> bool:
 
 
 def _says_the_same(item: AgendaItem, text: Sentence) -> bool:
-    """A reason that was withheld since the call, or came back, makes no other motion."""
+    """Return whether `text` matches the item's motion text, ignoring redaction of its reason and known rewordings."""
     called = json.loads(item.text_facts).get("reason")
     if called is not None and WITHHELD in (called, text.facts.get("reason")):
         text = Sentence(text.msgid, {**text.facts, "reason": called})
@@ -116,10 +122,10 @@ def move_motion(
     mover_id: int | None = None,
     amends: int | None = None,
 ) -> Motion:
-    """A member moves: a free motion, an amendment of one, to table, or to defer or refer a proposal.
+    """Create and return a member's motion on an open item: main, amendment, table, defer or refer.
 
-    `mover_id` is a member in the room or on the phone whose word the moderator records; `amends` the number of the
-    motion to be amended, by default the next one to be voted.
+    `mover_id` names a member, present in person or by phone, for whom the moderator records it. `amends` is the
+    number of the motion to amend, by default the next one to be voted on.
     """
     permit(by, "motion.move", session.place_id, session.path)
     hall, mover = _speaking(by, session, item, mover_id)
@@ -150,7 +156,7 @@ def move_motion(
 
 
 def _to_amend(hall: SessionState, item: AgendaItem, number: int | None) -> int:
-    """The motion an amendment changes: a seconded main one; never an amendment, never what the program put."""
+    """Return the id of the motion to amend. Raises `Refused` unless it is a seconded main motion on a free topic."""
     require(item.purpose == rules.FREE, refusals.NO_AMENDMENT)
     chosen = hall.main_motion(item)
     if number is not None:
@@ -165,7 +171,7 @@ def _to_amend(hall: SessionState, item: AgendaItem, number: int | None) -> int:
 def move_new_item(
     by: Actor, session: CouncilSession, text: str, now: datetime, *, mover_id: int | None = None
 ) -> AgendaItem:
-    """A member puts a matter of their own on the agenda of the running session, at its end."""
+    """Append a member's own topic to the open session's agenda, with `text` as its main motion; return the item."""
     permit(by, "motion.move", session.place_id, session.path)
     hall = halls.load_session_state(session)
     mover = _word_of(by, hall, mover_id)
@@ -203,7 +209,7 @@ def new_motion(
     target_id: int | None = None,
     part: str = "",
 ) -> Motion:
-    """A row of a motion, its text frozen and hashed."""
+    """Insert and return a motion with the next number and a hash of its Chinese text, also adding it to `hall`."""
     zh = format_message(text, json.loads(facts), "zh")
     motion = Motion(
         session_id=session.id,
@@ -232,7 +238,7 @@ def new_motion(
 def _speaking(
     by: Actor, session: CouncilSession, item: AgendaItem, on_behalf_of: int | None
 ) -> tuple[SessionState, int]:
-    """The hall, and the unrecused member present whose act this is."""
+    """Return the session state and the acting member's id. Raises `Refused` if that member is absent or recused."""
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
     person = _word_of(by, hall, on_behalf_of)
@@ -241,7 +247,10 @@ def _speaking(
 
 
 def _word_of(by: Actor, hall: SessionState, on_behalf_of: int | None) -> int:
-    """Oneself; or, for the moderator, a member in the room or on the phone."""
+    """Return the acting member's id: `by`, or the member for whom the chair acts.
+
+    Raises `Refused` if that member is absent. The chair cannot act for a member who attends online.
+    """
     person = by.id if on_behalf_of is None else on_behalf_of
     require(person in hall.here, refusals.NOT_HERE)
     if person != by.id:
@@ -251,7 +260,7 @@ def _word_of(by: Actor, hall: SessionState, on_behalf_of: int | None) -> int:
 
 
 def _movers_word(by: Actor, hall: SessionState, motion: Motion) -> None:
-    """The mover's own act, or the chair's on the word of a mover in the room or on the phone."""
+    """Raise `Refused` unless `by` is the mover, or the chair acting for a mover who attends in person or by phone."""
     own = motion.moved_by == by.id
     require(own or (queries.chairs(by, hall.session) and motion.moved_by is not None), refusals.NOT_MOVER)
     _word_of(by, hall, motion.moved_by)
@@ -259,7 +268,7 @@ def _movers_word(by: Actor, hall: SessionState, motion: Motion) -> None:
 
 @in_session
 def reword(by: Actor, session: CouncilSession, motion: Motion, text: str, now: datetime) -> None:
-    """The mover, or the chair for them, mends the text of their own motion before anybody has seconded it."""
+    """Replace the text of a member's motion that has not been seconded. Done by the mover, or the chair for them."""
     permit(by, "motion.reword", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
@@ -276,7 +285,7 @@ def reword(by: Actor, session: CouncilSession, motion: Motion, text: str, now: d
 def second(
     by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, seconder_id: int | None = None
 ) -> None:
-    """Another member seconds a motion."""
+    """Second a motion, as `by` or on behalf of `seconder_id`. The mover cannot second their own motion."""
     permit(by, "motion.second", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     _, person = _speaking(by, session, item, seconder_id)
@@ -291,7 +300,10 @@ def second(
 def withdraw(
     by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, mover_id: int | None = None
 ) -> None:
-    """The mover takes a motion back before it is voted; amendments of it lapse. The chair stops no vote by that."""
+    """Withdraw a motion for its mover before it is voted on; its pending amendments lapse.
+
+    The chair cannot use this to stop a visible vote in progress on one of those amendments.
+    """
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
@@ -304,7 +316,7 @@ def withdraw(
 
 @in_session
 def let_fall(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
-    """The chair notes that nobody seconds a motion."""
+    """Record that a motion fails because nobody seconded it."""
     permit(by, "motion.let_fall", session.place_id, session.path)
     journal.apply_transition(motion, rules.MOTION, "fall", by=by, at=now, session=session.code)
 
@@ -313,7 +325,11 @@ def let_fall(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
 def divide(
     by: Actor, session: CouncilSession, motion: Motion, parts: Sequence[str], now: datetime
 ) -> list[Motion]:
-    """The mover divides their seconded motion, or the chair on the mover's word in the room; each part is voted."""
+    """Split a seconded main motion on a free topic into `parts` that are voted on separately; return the new
+    motions.
+
+    Done by the mover, or the chair for them. The parts must add up to the original text.
+    """
     permit(by, "motion.divide", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
@@ -347,7 +363,10 @@ def divide(
 
 @in_session
 def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
-    """A member asks for a secret vote before the vote is called; the chair sees who asked, and chooses."""
+    """Record a member's request for a secret vote, before the vote is called.
+
+    The chair sees who asked and decides.
+    """
     permit(by, "motion.ask_secret", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
     _speaking(by, session, item, None)

@@ -1,4 +1,4 @@
-"""Motions and the votes cast by name, with what the database itself refuses (invariant 7)."""
+"""Tables for motions and named votes, with the triggers that enforce invariant 7."""
 
 from datetime import datetime
 
@@ -13,7 +13,9 @@ from micro_projects.extensions import Base
 
 
 class Motion(HasState, Base):
-    """What is to be decided (动议), its text frozen; its counts are computed when it is declared."""
+    """A motion (动议). Its text is fixed once seconded, and its vote counts are computed when the result is
+    declared.
+    """
 
     __tablename__ = "motion"
     __table_args__ = (
@@ -33,15 +35,15 @@ class Motion(HasState, Base):
     kind: Mapped[str]
     amends_id: Mapped[int | None] = mapped_column(ForeignKey("motion.id"))
     target_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Whose recusal a motion of kind ``recuse`` is about: they do not vote on it and are not in its base."""
+    """For a ``recuse`` motion, the member concerned, who neither votes on it nor counts towards its quorum base."""
     part: Mapped[str] = mapped_column(default="")
-    """Which part of a divided motion it is: ``2``, and ``2.1`` when part 2 was divided again."""
+    """Part number within a divided motion, such as ``2``, or ``2.1`` if part 2 was divided again."""
     text: Mapped[str]
     text_facts: Mapped[str]
     text_hash: Mapped[bytes]
     """SHA-256 of the Chinese text voted on."""
     moved_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """None: put by the program."""
+    """None for a motion that the system generated."""
     seconded_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     secret_asked_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The member who asked for a secret vote; the chair chooses the form."""
@@ -57,13 +59,13 @@ class Motion(HasState, Base):
     declared_at: Mapped[datetime | None]
     declared_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     reason: Mapped[str]
-    """Why the sub-district granted or denied what was passed on to it."""
+    """The sub-district's reason for granting or denying a referred motion."""
     due_at: Mapped[datetime | None]
-    """Until when the sub-district decides what was passed on to it."""
+    """Deadline for the sub-district to decide a referred motion."""
 
 
 class CouncilVote(Base):
-    """One member's vote by name (表决): changeable until declared in an open vote, final in a roll call."""
+    """One member's named vote (表决). It can be changed until the result is declared, except in a roll call."""
 
     __tablename__ = "council_vote"
     __table_args__ = (
@@ -77,11 +79,11 @@ class CouncilVote(Base):
     choice: Mapped[str]
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The member, or the moderator who recorded a word said in the room or by phone."""
+    """The member, or the moderator who recorded a vote given in the room or by phone."""
 
 
 class RollPass(Base):
-    """A member called in a roll call who did not answer; called again once, at the end."""
+    """Record that a member did not answer in a roll call. They are called once more at the end."""
 
     __tablename__ = "roll_pass"
     __table_args__ = (CheckConstraint("round IN (1, 2)", name="round"),)
@@ -95,7 +97,8 @@ class RollPass(Base):
 enforce_transitions("motion", rules.MOTION)
 never_deleted("motion")
 
-# Nobody votes but who is here, unrecused, not about themselves, while the vote of that form runs.
+# A voter must be present, not recused and not the motion's target, and a vote of that form must be in
+# progress.
 _MAY_NOT = (
     "NOT EXISTS (SELECT 1 FROM motion m JOIN attendance a ON a.session_id = m.session_id "
     "WHERE m.id = NEW.motion_id AND m.state = 'voting' AND {form} "
@@ -118,7 +121,8 @@ add_check_trigger("council_vote_kept", "council_vote", when="DELETE", sqlite_if=
 add_check_trigger("roll_pass_called", "roll_pass", when="INSERT", sqlite_if=_CALLED)
 add_check_trigger("roll_pass_no_update", "roll_pass", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger("roll_pass_kept", "roll_pass", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
-# Of a secret vote: the register, and while it runs what was cast, sealed. By phone nobody votes unseen.
+# Secret votes store the voter register and, while running, the sealed ballots. Phone attendees cannot vote
+# secretly.
 add_check_trigger("secret_mark_entitled", "secret_mark", when="INSERT", sqlite_if=_SECRETLY)
 add_check_trigger("secret_mark_no_update", "secret_mark", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger("secret_mark_kept", "secret_mark", when="DELETE", sqlite_if=f"NOT {_IS_RUNNING}")
@@ -137,7 +141,7 @@ add_check_trigger(
     ),
 )
 append_only("secret_ballot")
-# Who has voted stays until the vote was taken away: leaving and standing aside take it along.
+# A member's vote in progress must be removed before they can leave or be recused.
 _HAS_VOTED = (
     "EXISTS (SELECT 1 FROM council_vote v JOIN motion m ON m.id = v.motion_id "
     "WHERE v.person_id = NEW.person_id AND m.state = 'voting' AND {same}) "
@@ -156,7 +160,7 @@ add_check_trigger(
         + _HAS_VOTED.format(same="m.session_id = NEW.session_id")
     ),
 )
-# A result is what the votes say, with the quorum there: nobody can type one.
+# A result must match the stored votes and meet the quorum, so it cannot be entered by hand.
 _CAST = (
     "CASE WHEN NEW.form = 'secret' "
     "THEN (SELECT count(*) FROM secret_ballot b WHERE b.motion_id = NEW.id AND b.choice = '{choice}') "
@@ -177,12 +181,12 @@ _WRONG_RESULT = (
     "NEW.quorum * 2 <= NEW.base",
     "COALESCE(NEW.needed, 0) * 2 <= NEW.entitled",
     "(NEW.state = 'carried') <> (NEW.ayes >= NEW.needed)",
-    # a roll call is over when everybody present has answered or was called twice
+    # a roll call ends when everyone present has answered or been called twice
     f"(NEW.form = 'roll_call' AND EXISTS (SELECT 1 FROM attendance a WHERE {_MAY_VOTE} "  # noqa: S608 # nosec B608 - our own words
     "AND NOT EXISTS (SELECT 1 FROM council_vote v WHERE v.motion_id = NEW.id AND v.person_id = a.person_id) "
     "AND NOT EXISTS (SELECT 1 FROM roll_pass p WHERE p.motion_id = NEW.id AND p.person_id = a.person_id "
     "AND p.round = 2)))",
-    # of a secret vote as many ballots as marks, enough that none is anybody's, and none sealed any more
+    # a secret vote needs one ballot per voter, enough for anonymity, and none still sealed
     f"(NEW.form = 'secret' AND ({_MARKS} < {vote_rules.SMALLEST_SECRET} "  # noqa: S608 # nosec B608 - our own words
     f"OR {_MARKS} <> (SELECT count(*) FROM secret_ballot b WHERE b.motion_id = NEW.id) "
     "OR EXISTS (SELECT 1 FROM secret_sealed s WHERE s.motion_id = NEW.id)))",
@@ -194,7 +198,7 @@ add_check_trigger(
     columns="state",
     sqlite_if="NEW.state IN ('carried', 'lost') AND (" + " OR ".join(_WRONG_RESULT) + ")",
 )
-# Only a secret vote that too few have cast is called off, and what was cast has gone.
+# Only a secret vote can be called off, and only after its votes have been deleted.
 add_check_trigger(
     "motion_called_off",
     "motion",
@@ -205,7 +209,7 @@ add_check_trigger(
         f"OR {_MARKS} > 0 OR EXISTS (SELECT 1 FROM secret_sealed s WHERE s.motion_id = NEW.id))"
     ),
 )
-# A vote that ended without a result leaves nothing sealed behind.
+# A vote that ends without a result must leave no sealed ballots.
 add_check_trigger(
     "motion_lapsed_unread",
     "motion",

@@ -1,4 +1,4 @@
-"""What an officer may not decide in the council's place: one rule for the act, the page and the desk."""
+"""Conflict-of-interest rules for officers deciding referred motions, shared by the command, page and task list."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.web.formatting import ZONE
 
 EITHER = "either"
-"""What is barred to somebody with an interest."""
+"""Marker meaning that an officer with a conflict of interest may neither grant nor deny."""
 Waiting = tuple[CouncilSession, AgendaItem, Motion, bool]
-"""A motion that lies with the sub-district, and whether it reviews the officer's own decision."""
+"""A motion referred to the sub-district, and whether it reviews the officer's own decision."""
 
 
 def reviewed() -> ScalarSelect[int | None]:
-    """Who took the decision that the `AgendaItem` of a row reviews."""
+    """Build a subquery for the id of the person whose decision the enclosing query's `AgendaItem` reviews."""
     act = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
     query = select(JournalEntry.person_id).where(
         JournalEntry.subject_id == AgendaItem.subject_id,
@@ -37,7 +37,12 @@ def reviewed() -> ScalarSelect[int | None]:
 
 
 def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dict[int, str]:
-    """By motion: `EITHER`, or the choice that would confirm their own decision while another officer may decide."""
+    """Return the choice that `by` may not make on each referred motion, keyed by motion id; unrestricted ones are
+    omitted.
+
+    The value is `EITHER` for a conflict of interest. Otherwise it is the choice that would confirm their own
+    earlier decision, barred while another officer can decide.
+    """
     query = select(CouncilSession, AgendaItem, Motion, reviewed()).select_from(Motion)
     query = query.join(AgendaItem, AgendaItem.id == Motion.item_id)
     query = query.join(CouncilSession, CouncilSession.id == Motion.session_id)
@@ -50,7 +55,7 @@ def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dic
 
 
 def _barred(by: Actor, waiting: Sequence[Waiting], now: datetime) -> dict[int, str]:
-    """Of one community: who is in office, and what waits for its council, is read once."""
+    """Compute `barred_choices` for one community's motions, loading its officers and due motions only once."""
     session, items = waiting[0][0], [item for _, item, _, _ in waiting]
     officers = people.holders(session.path, now, ("officer",)) if any(own for *_, own in waiting) else ()
     others = {one.person_id for one in officers} - {by.id}

@@ -1,4 +1,4 @@
-"""Reading what became of motions."""
+"""Queries on motions referred to the sub-district."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ from micro_projects.extensions import db
 
 
 def decided_in_office(purpose: str, subject_ids: Sequence[int], since: datetime) -> int:
-    """On how many of these the sub-district has decided in the council's place since an instant.
+    """Count the subjects on which the sub-district has decided a `purpose` motion for the council since `since`.
 
-    Not on what the council itself has decided meanwhile: nothing followed from that denial.
+    Subjects that the council itself also decided are excluded, since the sub-district's denial had no effect on
+    them.
     """
     query = select(AgendaItem.subject_id, Motion.state)
     query = query.join(Motion, Motion.item_id == AgendaItem.id).where(
@@ -30,7 +31,7 @@ def decided_in_office(purpose: str, subject_ids: Sequence[int], since: datetime)
 
 
 def select_with_office(purpose: str, subject_id: object) -> Select[datetime | None]:
-    """By when the sub-district is to decide a motion about a subject that lies with it, the latest first."""
+    """Build a subquery for the latest deadline of a subject's `purpose` motion that awaits the sub-district."""
     return (
         select(Motion.due_at)
         .join(AgendaItem, AgendaItem.id == Motion.item_id)

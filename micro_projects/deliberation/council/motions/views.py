@@ -1,4 +1,4 @@
-"""Motions as the chair and a member take them, on the pages of `live.views`."""
+"""Form handlers for motions, posted from the chair and seat pages in `live.views`."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/items/<int:number>/motions")
 @allow("motion.move")
 def move(code: str, number: int) -> Any:
-    """A motion on an item: to defer, to refer, an amendment, or a member's own."""
+    """Submit a motion on an agenda item: a main motion, an amendment or a procedural motion."""
     session, people = queries.session(code), ticked()
     item = queries.item(session.id, number)
     kind, form = chosen("kind", rules.MOTION_KINDS), Move()
@@ -50,7 +50,7 @@ def move(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/items/new")
 @allow("motion.move")
 def move_new(code: str) -> Any:
-    """A matter of a member's own, at the agenda's end."""
+    """Add a member's own topic and motion at the end of the agenda."""
     session, people, form = queries.session(code), ticked(), Move()
     own = not people
     return handle_form(
@@ -66,7 +66,7 @@ def move_new(code: str) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/second")
 @allow("motion.second")
 def second(code: str, number: int) -> Any:
-    """Second a motion; the chair may record a member's word."""
+    """Second a motion, as the current member or as the chair on a member's behalf."""
     session, people = queries.session(code), ticked()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -78,7 +78,7 @@ def second(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/reword")
 @allow("motion.reword")
 def reword(code: str, number: int) -> Any:
-    """A typing error is mended before the motion is seconded."""
+    """Correct the text of a motion that has not been seconded yet."""
     session, form, own = queries.session(code), Move(), "own" in request.form
     motion = queries.motion(session.id, number)
     return handle_form(
@@ -92,7 +92,7 @@ def reword(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/withdraw")
 @allow("motion.withdraw")
 def withdraw(code: str, number: int) -> Any:
-    """The mover takes it back; the chair may record a member's word."""
+    """Withdraw a motion, as its mover or as the chair on the mover's behalf."""
     session, people = queries.session(code), ticked()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -103,7 +103,7 @@ def withdraw(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/fall")
 @allow("motion.let_fall")
 def let_fall(code: str, number: int) -> Any:
-    """Nobody seconds it."""
+    """Record that a motion fails because nobody seconded it."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -114,7 +114,7 @@ def let_fall(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/split")
 @allow("motion.divide")
 def divide(code: str, number: int) -> Any:
-    """The mover or the chair divides it at the places ticked."""
+    """Split a motion at the selected text positions into parts that are voted on separately."""
     session = queries.session(code)
     motion, own = queries.motion(session.id, number), "own" in request.form
     places = request.form.getlist("cut")[:100]
@@ -128,7 +128,7 @@ def divide(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/ask-secret")
 @allow("motion.ask_secret")
 def ask_secret(code: str, number: int) -> Any:
-    """I ask for a secret vote."""
+    """Record the current member's request for a secret vote on a motion."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -139,7 +139,7 @@ def ask_secret(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/office")
 @allow("motion.decide_in_office")
 def decide_in_office(code: str, number: int) -> Any:
-    """The sub-district decides what was passed on to it."""
+    """Submit the sub-district's decision on a motion that the council referred to it."""
     session, form = queries.session(code), OfficeDecision()
     motion, choice = queries.motion(session.id, number), chosen("choice", ("grant", "deny"))
     return handle_form(

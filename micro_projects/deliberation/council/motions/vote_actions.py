@@ -1,4 +1,4 @@
-"""A vote: called in a form with the quorum there, voted, declared as the rule computed (P8, invariant 7)."""
+"""Commands to call a vote, cast votes and declare the computed result (P8, invariant 7)."""
 
 from __future__ import annotations
 
@@ -43,11 +43,12 @@ def call_vote(
     *,
     ends: bool = True,
 ) -> str:
-    """Call a seconded motion to the vote, in a form of `vote_rules.FORMS`: ``voting``; or what happened instead.
+    """Start the vote on a seconded motion, in one of `vote_rules.FORMS`, and return ``voting`` or what happened
+    instead.
 
-    ``adjourned``: the session has lost its quorum. ``to_residents``, ``to_office``: fewer than five are left
-    to decide. ``put_off``: its subject has changed or ended. Refused when only this item lacks its quorum: others
-    may come, or it is put off. Without `ends` it is refused rather than that the session ends by it.
+    Other results: ``adjourned`` (the session lost its quorum), ``put_off`` (the subject changed or ended), and
+    ``to_residents``, ``to_office`` or ``to_council`` (fewer than five members may decide). Raises `Refused` if only
+    this item lacks a quorum, and in place of adjourning if `ends` is false.
     """
     permit(by, "motion.call", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
@@ -85,7 +86,7 @@ def call_vote(
 
 @in_session
 def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: datetime) -> None:
-    """A member votes while the vote runs; changes it, unless it is a roll call."""
+    """Cast the member's own vote on a motion, or change it unless the vote is a roll call."""
     permit(by, "motion.vote", session.place_id, session.path)
     _cast(by, halls.load_session_state(session), motion, by.id, choice, now)
 
@@ -94,7 +95,10 @@ def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: d
 def record_votes(
     by: Actor, session: CouncilSession, motion: Motion, people: Sequence[int], choice: str, now: datetime
 ) -> None:
-    """The moderator records the word of members in the room or on the phone; the hall is looked over once."""
+    """Record `choice` as the vote of each member in `people`, as the moderator.
+
+    Only for members attending in person or by phone, and never in a secret vote or over a member's own vote.
+    """
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form != "secret", vote_refusals.SECRET_IS_OWN)
     hall = halls.load_session_state(session)
@@ -110,7 +114,7 @@ def record_votes(
 def record_others(
     by: Actor, session: CouncilSession, motion: Motion, people: Sequence[int], now: datetime
 ) -> None:
-    """All others raised their hands for it, says the moderator; who voted by themselves meanwhile has voted so."""
+    """Record a yes in an open vote for each of `people` who attends in person or by phone and has not voted yet."""
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form == "open", vote_refusals.SECRET_IS_OWN)
     hall = halls.load_session_state(session)
@@ -136,7 +140,7 @@ def _cast(by: Actor, hall: SessionState, motion: Motion, person_id: int, choice:
 
 
 def _require_turn(hall: SessionState, motion: Motion, person_id: int) -> None:
-    """A roll call takes one answer of each, when their name is called."""
+    """Raise `Refused` unless it is this member's turn in the roll call and they have not answered yet."""
     require(person_id not in hall.voted(motion), vote_refusals.ROLL_FINAL)
     called = require_found(hall.turn(motion), vote_refusals.ROLL_ENDED)
     require(called.person_id == person_id, vote_refusals.NOT_YOUR_TURN, name=called.name)
@@ -160,7 +164,7 @@ def _by_name(
 
 @in_session
 def pass_over(by: Actor, session: CouncilSession, motion: Motion, person_id: int, now: datetime) -> None:
-    """A member called in a roll call does not answer: the next is called, and they once more at the end."""
+    """Skip a member who does not answer in a roll call. They are called once more at the end."""
     permit(by, "motion.pass_over", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "roll_call", refusals.NOT_VOTING)
     hall = halls.load_session_state(session)
@@ -175,9 +179,10 @@ def pass_over(by: Actor, session: CouncilSession, motion: Motion, person_id: int
 
 @in_session
 def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
-    """Stop a secret vote that fewer than five have cast, or that nobody can open any more; it may be called anew.
+    """Abort a secret vote that has fewer than five ballots or has lost its key, so that it can be called again.
 
-    Nothing was opened, and a vote by name is never called off: nobody stops one whose course they dislike.
+    The ballots are discarded unopened. A named vote can never be aborted, so nobody can stop a vote that they see
+    going badly.
     """
     permit(by, "motion.call_off", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "secret", refusals.NOT_VOTING)
@@ -190,11 +195,11 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
 
 @in_session
 def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *, ends: bool = True) -> str:
-    """The chair declares what the program computed: ``carried`` or ``lost``; ``adjourned`` below quorum.
+    """Count the votes, record the result and apply its effects; return ``carried`` or ``lost``.
 
-    ``put_off``: only this item has lost its quorum since the vote was called, its subject has changed or ended,
-    or the committee that votes was replaced.
-    Without `ends` it is refused rather than that the session ends by it.
+    Returns ``put_off`` if the item has lost its quorum, its subject has changed or ended, or the voting committee
+    was replaced. Returns ``adjourned`` if the session has lost its quorum, or raises `Refused` instead if `ends` is
+    false.
     """
     permit(by, "motion.declare", session.place_id, session.path)
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
@@ -230,15 +235,16 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
 
 
 def _majority(session: CouncilSession, item: AgendaItem) -> Fraction:
-    """That of the cycle which the item's subject belongs to; of any other item, the session's."""
+    """Return the majority required by the cycle of the item's subject, or by the session if there is no such cycle."""
     own = cycles.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
     return rules.share(own.pack.majority) if own else session.majority_share
 
 
 def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: datetime) -> None:
-    """Nobody's vote is cut off: who has not voted is waited for, unless it is settled or their time is over.
+    """Raise `Refused` if members have yet to vote, unless the waiting time is over or they cannot change the
+    result.
 
-    A roll call has its own order: everybody is called.
+    Does not apply to a roll call, in which every member is called.
     """
     if motion.form == "roll_call":
         return
@@ -255,7 +261,7 @@ def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: 
 
 
 def _counted(hall: SessionState, motion: Motion) -> Counter[str]:
-    """What was cast: by name; or opened now, for good."""
+    """Return the number of votes per choice. For a secret vote this irreversibly opens the ballots."""
     if motion.form == "secret":
         return secret_actions.open_ballots(hall, motion)
     if motion.form == "roll_call":

@@ -1,4 +1,4 @@
-"""What follows from a motion: an item decided, put off or passed on, a text amended, a recusal, results void."""
+"""Apply the effects of motions: decide, postpone or refer an item, amend a text, recuse a member, or void results."""
 
 from __future__ import annotations
 
@@ -41,10 +41,11 @@ DENIED = N_("会议%(session)s第%(item)d项，街道决定：不同意。理由
 
 
 def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now: datetime) -> str:
-    """Fewer than five may decide: a proposal advances without a vote, another motion goes to the sub-district.
+    """Hand an item on because fewer than five members may decide it, and return where it went.
 
-    Whatever was called, what goes on is what would decide the item: its main motions. Of a challenged recusal the
-    sub-district decides that alone, and the item waits for it. A committee passes it back to the whole council.
+    A proposal advances without a vote (``to_residents``), other motions go to the sub-district (``to_office``), and
+    a committee returns the item to the full council (``to_council``). The item's main motions are handed on,
+    whichever motion was `called`; a recusal motion goes alone, and the item is postponed.
     """
     session, base = hall.session, hall.count(item, called).base
     if session.form == "committee":
@@ -80,7 +81,7 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
 
 
 def leave_overtaken(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> bool:
-    """Put an item off whose subject has changed or ended since it was opened; whether it had."""
+    """Postpone an item if its subject has changed or ended since it was opened; return whether it was postponed."""
     if papers_fresh(item, hall.session.place_id, now):
         return False
     for motion in hall.pending(item):
@@ -90,7 +91,9 @@ def leave_overtaken(by: Actor, hall: SessionState, item: AgendaItem, now: dateti
 
 
 def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion, now: datetime) -> None:
-    """A result was declared."""
+    """Apply a declared result: settle a recusal, amend or table, and decide the item once no main motion is
+    pending.
+    """
     carried = motion.state == "carried"
     if motion.kind == "recuse":
         _settle_challenges(by, motion, carried, now)
@@ -100,7 +103,7 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
         actions.leave_item(by, hall, item, now)
     choice = halls.choice_of(motion)
     if choice is None or (hall.mains(item) and motion.kind == "main"):
-        return  # the item goes on: with what the motion was about, or with the next part
+        return  # the item continues with the underlying motion or the next part
     parts = {halls.choice_of(m) for m in hall.motions_on(item)} - {None}
     said = choice if len(parts) == 1 else "in_parts"
     journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=said)
@@ -117,7 +120,7 @@ def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) 
 
 
 def _amend(by: Actor, hall: SessionState, item: AgendaItem, amendment: Motion, now: datetime) -> None:
-    """A carried amendment: the motion stands again with the amended text, in the same place."""
+    """Apply a carried amendment: replace the amended motion by a new one with the amendment's text."""
     old = next(m for m in hall.motions if m.id == amendment.amends_id)
     journal.apply_transition(old, rules.MOTION, "amend", by=by, at=now)
     new = new_motion(
@@ -142,9 +145,10 @@ def _amend(by: Actor, hall: SessionState, item: AgendaItem, amendment: Motion, n
 def decide_in_office(
     by: Actor, session: CouncilSession, motion: Motion, grant: bool, reason: str, now: datetime
 ) -> None:
-    """The sub-district decides a motion that too few council members were left to decide; disclosed.
+    """Grant or deny, as the sub-district, a motion that too few members could decide, and publish the decision.
 
-    Once its subject has changed or ended it can only be denied, and nothing follows from that.
+    If its subject has since changed or ended it can only be denied, with no further effect. Raises `Refused` (403)
+    on a conflict of interest.
     """
     permit(by, "motion.decide_in_office", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
@@ -171,18 +175,18 @@ def decide_in_office(
 
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:
-    """An objection was upheld: results are void, and what they were about waits for the council again."""
+    """Void these motions' results after an upheld objection, so that their subjects await the council again."""
     journal.move_each(motions, rules.MOTION, "void", by=by, at=now)
 
 
 def void_session(by: Actor, session_id: int, now: datetime) -> None:
-    """The procedure of a whole session was objected to, rightly: every result of it is void."""
+    """Void all of a session's results after an upheld objection to its procedure."""
     hall = halls.load_session_state(db.session.get_one(CouncilSession, session_id))
     void(by, [m for m in hall.motions if rules.MOTION.can(m.state, "void")], now)
 
 
 def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> None:
-    """The same of several."""
+    """Void the latest council decision on advancing each of these proposals."""
     decided = queries.decided_about_each(subject_ids, "proposal.advance")
     void(by, [newest for newest, *_ in decided.values()], now)
 

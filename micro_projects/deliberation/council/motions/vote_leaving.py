@@ -1,4 +1,4 @@
-"""What becomes of votes when somebody leaves or stands aside, or when an item ends without a result."""
+"""Discard votes when a member leaves or is recused, or when an item ends without a result."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.kernel.actor import Actor
 
 
 def take_back_vote(hall: SessionState, person_id: int) -> None:
-    """Remove a member's vote from the one that is running, if there is one; a sealed one goes unread."""
+    """Remove a member's vote from the vote in progress, if any. A sealed ballot is discarded unopened."""
     motion = hall.voting
     if motion is None:
         return
@@ -28,12 +28,12 @@ def take_back_vote(hall: SessionState, person_id: int) -> None:
 
 
 def has_voted_now(hall: SessionState, person_id: int) -> bool:
-    """Whether somebody's vote counts in the vote that runs: only they themselves may take it out."""
+    """Return whether the member has voted in the vote in progress. Only the member may cause that vote's removal."""
     return hall.voting is not None and person_id in hall.voted(hall.voting)
 
 
 def lapse(by: Actor, motions: Iterable[Motion], now: datetime) -> None:
-    """Motions that were not decided end here; what was cast secretly on one is dropped unread."""
+    """Mark undecided motions as lapsed, discarding any secret ballots unopened."""
     left = list(motions)
     for motion in left:
         if motion.state == "voting" and motion.form == "secret":

@@ -1,4 +1,4 @@
-"""What is refused about motions and votes, in words."""
+"""Error messages for motions and votes."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -131,7 +131,7 @@ NOTHING_SECRET = Refusal(
     N_("现在没有无记名表决。"),
     N_("请等召集人宣布开始。"),
 )
-"""The tablet's page while nothing runs."""
+"""Shown on the shared tablet while no secret vote is in progress."""
 NOT_GRANTED_ANY_MORE = Refusal(
     "not_granted_any_more",
     N_("这件事交给街道以后有了变化，或者已经不需要决定，不能再按原来的动议同意。"),

@@ -1,4 +1,4 @@
-"""Kinds of motions and forms of a vote: what comes first, who is called, how a motion is divided. Pure."""
+"""Pure voting rules: forms of vote, order of motions, roll-call order and dividing a motion."""
 
 from __future__ import annotations
 
@@ -12,41 +12,46 @@ from micro_projects.kernel.refusal import N_
 
 FORMS = {"open": N_("公开表决"), "roll_call": N_("唱名表决"), "secret": N_("无记名表决")}
 SMALLEST_SECRET = 5
-"""Fewer ballots say too easily whose they are (procedure: secret, ≥ 5 voters)."""
+"""Minimum number of ballots in a secret vote; with fewer, voters are too easily identified."""
 CALLS = 2
-"""How often a silent member is called in a roll call."""
+"""Number of times a member who does not answer is called in a roll call."""
 PATIENCE = timedelta(minutes=2)
-"""How long those who have not voted are waited for, unless their votes can change nothing."""
+"""How long to wait for members who have not voted, unless their votes cannot change the result."""
 _FIRST = {"recuse": 0, "table": 1, "defer": 2, "refer": 2}
 
 
 def may_be_secret(kind: str, purpose: str) -> bool:
-    """What the council decides about the residents' matters is voted by name: D2 and the minutes print it.
+    """Return whether a motion may be voted on secretly: only recusal motions and members' free topics may.
 
-    Secret are members' own motions, and whether a member is to stand aside (docs/decisions/secret-vote.md).
+    All other decisions are voted by name, because the D2 notice and the minutes publish the votes.
     """
     return kind == "recuse" or purpose == FREE
 
 
 def is_settled(yes: int, cast: int, entitled: int, needed: int) -> bool:
-    """Whether those who have not voted can change nothing by it; of a secret vote only that everybody has is known."""
+    """Return whether the outstanding votes can no longer change the result. Not usable for a secret vote."""
     return yes >= needed or yes + entitled - cast < needed
 
 
 def part_key(part: str) -> tuple[int, ...]:
-    """The place of a part among those of its item: 1, 2, 2.1, 2.2, 3, 10."""
+    """Return the sort key of a motion's part number, giving the order 1, 2, 2.1, 2.2, 3, 10."""
     return tuple(int(n) for n in part.split(".")) if part else ()
 
 
 def rank(kind: str, part: str) -> tuple[int, tuple[int, ...], int]:
-    """What is voted first: recusals, to table, other procedure; then each part, its amendments before it."""
+    """Return a motion's sort key in voting order: recuse, table, defer or refer, then each part after its
+    amendments.
+    """
     if kind in _FIRST:
         return _FIRST[kind], (), 0
     return 3, part_key(part), 0 if kind == "amendment" else 1
 
 
 def turn(order: Sequence[int], answered: Collection[int], passes: Mapping[int, int]) -> int | None:
-    """Whose name is called: the first who has not answered; the silent once more at the end; None: it is over."""
+    """Return the person id to call next in a roll call, or None if it is over.
+
+    `passes` counts each member's unanswered calls; those members are called once more at the end.
+    """
     silent = [p for p in order if p not in answered and passes.get(p, 0) < CALLS]
     return min(silent, key=lambda p: (passes.get(p, 0), order.index(p)), default=None)
 
@@ -55,19 +60,19 @@ _BOUNDARY = re.compile(r"[。；;！!？?，,、\n]+\s*")
 
 
 def cuts(text: str) -> list[int]:
-    """Where a text may be divided: after each mark that ends a clause, not at its ends."""
+    """Return the offsets at which a motion's text may be divided: after each inner clause-ending punctuation mark."""
     inner = (m.end() for m in _BOUNDARY.finditer(text))
     return [at for at in inner if text[:at].strip() and text[at:].strip()]
 
 
 def cut(text: str, places: Collection[int]) -> list[str]:
-    """The pieces between `places`."""
+    """Split `text` at the offsets `places` and return the stripped pieces."""
     edges = [0, *sorted(set(places)), len(text)]
     return [text[a:b].strip() for a, b in pairwise(edges)]
 
 
 def divides(text: str, parts: Sequence[str]) -> bool:
-    """Whether at least two parts, put together, are the text letter by letter; blanks at the seams aside."""
+    """Return whether `parts` are two or more pieces that join to exactly `text`, ignoring whitespace between them."""
     rest = text
     for part in parts:
         rest, piece = rest.lstrip(), part.strip()

@@ -1,4 +1,4 @@
-"""A vote as the chair and a member take it, on the pages of `live.views`."""
+"""Form handlers for votes, posted from the chair and seat pages in `live.views`."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/motions/<int:number>/call")
 @allow("motion.call")
 def call_vote(code: str, number: int) -> Any:
-    """Call the vote, in the form chosen."""
+    """Start the vote on a motion, as an open, roll-call or secret vote."""
     session, form = queries.session(code), chosen("form", vote_rules.FORMS)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -31,7 +31,7 @@ def call_vote(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/vote")
 @allow("motion.vote")
 def vote(code: str, number: int) -> Any:
-    """My vote."""
+    """Cast or change the current member's vote on a motion."""
     session, choice = queries.session(code), chosen("choice", rules.VOTES)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -42,7 +42,7 @@ def vote(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/votes")
 @allow("motion.record_vote")
 def record_votes(code: str, number: int) -> Any:
-    """The chair records who raised a hand or said a word."""
+    """Record, as the chair, the votes that members gave by show of hands or by voice."""
     session = queries.session(code)
     if request.form.get("choice") == "others":
         motion = queries.motion(session.id, number)
@@ -60,7 +60,7 @@ def record_votes(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/pass-over")
 @allow("motion.pass_over")
 def pass_over(code: str, number: int) -> Any:
-    """The member whose name is called does not answer."""
+    """Skip the member who does not answer in a roll call."""
     session, people = queries.session(code), ticked()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
@@ -72,7 +72,7 @@ def pass_over(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/call-off")
 @allow("motion.call_off")
 def call_off(code: str, number: int) -> Any:
-    """Stop a secret vote that too few have cast."""
+    """Abort a secret vote that has too few ballots or has lost its key."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -83,7 +83,7 @@ def call_off(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/motions/<int:number>/declare")
 @allow("motion.declare")
 def declare(code: str, number: int) -> Any:
-    """Declare what the program computed."""
+    """Declare the computed result of the vote on a motion."""
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:

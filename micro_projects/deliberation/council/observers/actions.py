@@ -1,4 +1,4 @@
-"""Residents sign up to listen to a session, and cancel; first come, first seated."""
+"""Commands to sign up as an observer of a session and to cancel."""
 
 from __future__ import annotations
 
@@ -20,11 +20,14 @@ from micro_projects.web.access import NOT_ON_ROLL, permit
 from micro_projects.web.i18n.messages import build_message
 
 OPEN = ("convened", "checking_in")
-"""Until the session is opened one may sign up."""
+"""Session states in which observers can sign up or cancel."""
 
 
 def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str = "") -> int | None:
-    """Take a seat, or the next place on the waiting list (None). `entry_code`: at a worker's counter."""
+    """Sign a resident up as an observer; return the seat number, or None if they are on the waiting list.
+
+    A community worker passes the resident's roll code as `entry_code` to act on their behalf.
+    """
     permit(by, "observer.sign_up", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     require(session.observers, refusals.NO_OBSERVER_SEATS)
@@ -45,7 +48,10 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
 
 
 def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str = "") -> None:
-    """Give the seat back; who waited longest moves up and is told."""
+    """Cancel an observer's sign-up.
+
+    If that frees a seat, notify the first person on the waiting list, who gets it.
+    """
     permit(by, "observer.cancel", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     person = _who(by, session, entry_code)
@@ -62,7 +68,9 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
 
 
 def _who(by: Actor, session: CouncilSession, entry_code: str) -> int:
-    """Oneself, on the roll; or whom a worker has before them."""
+    """Return the observer's person id: `by`, who must be on the roll, or the resident a worker names by
+    `entry_code`.
+    """
     if entry_code:
         require(by.holds(frozenset({"worker"}), session.path), refusals.COUNTER_ONLY)
         return people.listed(entry_code.strip(), session.place_id).entry.person_id

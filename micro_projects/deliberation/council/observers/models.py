@@ -1,4 +1,4 @@
-"""Residents who come to listen to a session (旁听)."""
+"""The table of session observers (旁听)."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class SessionObserver(Base):
-    """One sign-up. Who comes first has a seat; whoever has none yet waits, and moves up when somebody cancels."""
+    """A resident's sign-up to observe a session. Seats and the waiting list follow sign-up order."""
 
     __tablename__ = "session_observer"
     __table_args__ = (
@@ -30,7 +30,7 @@ class SessionObserver(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The resident, or the worker at whose counter they signed up."""
+    """The resident, or the community worker who signed them up."""
     cancelled_at: Mapped[datetime | None]
 
 

@@ -1,4 +1,4 @@
-"""Reading who comes to listen: in the order they signed up."""
+"""Queries on a session's observers and their waiting list."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.extensions import db
 
 
 class Observer(NamedTuple):
-    """One who signed up: `seat` is the number of the seat, None on the waiting list."""
+    """A signed-up observer. `seat` is the seat number, or None on the waiting list."""
 
     row: SessionObserver
     name: str
@@ -22,7 +22,10 @@ class Observer(NamedTuple):
 
 
 def observers(session: CouncilSession) -> list[Observer]:
-    """Everybody signed up, first come first: one statement. Names are for the door, never for the public."""
+    """Return a session's observers and waiting list in sign-up order.
+
+    The names are for door staff and are not public.
+    """
     query = (
         select(SessionObserver, Person.public_name, RollEntry.code)
         .join(Person, Person.id == SessionObserver.person_id)
@@ -38,7 +41,7 @@ def observers(session: CouncilSession) -> list[Observer]:
 
 
 class Places(NamedTuple):
-    """What the public is told, and where one stands oneself."""
+    """Public figures on observer seats, plus the current user's own position."""
 
     seats: int
     taken: int
@@ -46,11 +49,11 @@ class Places(NamedTuple):
     mine: str
     """``seat``, ``waiting`` or empty."""
     ahead: int
-    """How many wait before me."""
+    """Number of people ahead of the current user on the waiting list."""
 
 
 def places(session: CouncilSession, person_id: int | None) -> Places:
-    """How many seats are taken, how many wait, and whether I am among them: one statement."""
+    """Return how many observer seats are taken and how many people wait, with the position of `person_id`."""
     query = select(SessionObserver.person_id).where(
         SessionObserver.session_id == session.id, SessionObserver.cancelled_at.is_(None)
     )

@@ -1,4 +1,4 @@
-"""Signing up to listen, and the list at the door."""
+"""Pages for signing up as an observer, and the observer list for door staff."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/observe")
 @allow("observer.sign_up")
 def observe(code: str) -> Any:
-    """Sign up: oneself, or whom a worker has before them."""
+    """Sign up the current user, or a resident assisted by a community worker, to observe a session."""
     form = Counter()
     return handle_form(
         None,
@@ -42,7 +42,7 @@ def observe(code: str) -> Any:
 @bp.post("/sessions/<code>/observe/cancel")
 @allow("observer.cancel")
 def observe_no_more(code: str) -> Any:
-    """Give the seat back."""
+    """Cancel a sign-up to observe a session."""
     form = Counter()
     with begin_write() as at:
         observer_actions.cancel(get_actor(), queries.session(code), at, entry_code=form.entry.data or "")
@@ -50,7 +50,7 @@ def observe_no_more(code: str) -> Any:
 
 
 def _back(code: str, form: Counter) -> Any:
-    """A resident to the session; a worker to the list they work from."""
+    """Redirect a resident to the session page, or an assisting community worker to the observer list."""
     endpoint = "council.observers" if form.entry.data else "council.session"
     return redirect(url_for(endpoint, code=code), 303)
 
@@ -58,7 +58,7 @@ def _back(code: str, form: Counter) -> Any:
 @bp.get("/sessions/<code>/observers")
 @allow("observer.see")
 def observers(code: str) -> Any:
-    """The list at the door."""
+    """Show a session's observer list to staff."""
     session, place = _seen_by_me(code)
     return render_template(
         "deliberation/council/observers.html",
@@ -73,7 +73,7 @@ def observers(code: str) -> Any:
 @bp.get("/sessions/<code>/observers.pdf")
 @allow("observer.see")
 def observers_sheet(code: str) -> Any:
-    """The list on paper, to be signed at the door."""
+    """Return the observer list as a PDF, for signing at the door."""
     _seen_by_me(code)
     return documents.send_pdf(lambda: _sheet(code), f"{code}-observers")
 

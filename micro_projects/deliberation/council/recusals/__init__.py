@@ -1,1 +1,5 @@
-"""Declared interests, and who stands aside (回避)."""
+"""Conflicts of interest: members' declared interests and their recusal (回避) from agenda items.
+
+Start with `actions.py`. `finding.py` detects conflicts automatically, and the ``interest_*`` modules manage the
+register of interests.
+"""

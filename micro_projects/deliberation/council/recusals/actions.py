@@ -1,4 +1,4 @@
-"""Standing aside from an item (回避): declared, found by the program, or decided upon a challenge."""
+"""Commands for recusal (回避) from an item: self-declared, detected automatically, or voted after a challenge."""
 
 from __future__ import annotations
 
@@ -37,14 +37,17 @@ SETTLED = {
         "您就会议%(session)s第%(item)d项提出的回避申请不用再表决：那位成员已经回避，或者这一项没有议。"
     ),
 }
-"""What the challenger is told, by how it ended."""
+"""Notifications to the challenger, by the challenge's final state."""
 
 
 @in_session
 def recuse(
     by: Actor, session: CouncilSession, item: AgendaItem, person_id: int, reason: str, now: datetime
 ) -> None:
-    """A member stands aside from an item, until its result is declared; a vote already cast is removed."""
+    """Recuse a member from an undecided item, at their own request, removing their vote if one is in progress.
+
+    The chair may record it for a member who attends in person or by phone and has not voted.
+    """
     permit(by, "session.recuse", session.place_id, session.path)
     require(session.state in queries.LIVE, refusals.NOT_OPEN)
     require(item.state in ("waiting", "open"), refusals.ITEM_OVER)
@@ -56,9 +59,7 @@ def recuse(
     hall = halls.load_session_state(session)
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.recused(item), refusals.ALREADY_RECUSED)
-    if (
-        by.id != person_id
-    ):  # the chair notes a member's word: of whom everybody here can hear, not after they voted
+    if by.id != person_id:  # the chair acts only for members the room can hear, and not after they have voted
         here = hall.here.get(person_id)
         require(here is not None and here.channel != "online", refusals.WORD_ONLY_IN_ROOM)
         about = hall.voting is not None and hall.voting.item_id == item.id
@@ -68,12 +69,15 @@ def recuse(
 
 
 def find_recusals(session: CouncilSession, item: AgendaItem, now: datetime) -> None:
-    """The program finds members with an interest in an item's subject, and they stand aside (P12: not of a result)."""
+    """Recuse the members with a detectable conflict of interest in an item. Vote results are exempt (P12)."""
     find_all_recusals(session, [item], now)
 
 
 def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now: datetime) -> None:
-    """The same for several items; and whom the sub-district told to stand aside from the same matter."""
+    """Recuse the members with a detectable conflict of interest in any of `items`.
+
+    Also recuses members whom the sub-district earlier ordered to be recused from the same subject.
+    """
     asked = _asked(session, items)
     members = {one.person_id for one in member_queries.members_of(session)} if asked else set()
     every = recusal_finding.grounds_of(list(asked.values()), members, queries.day_of(session))
@@ -95,13 +99,13 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
 def interests_in_each(
     session: CouncilSession, items: Sequence[AgendaItem], people: Collection[int], on: date
 ) -> dict[AgendaItem, dict[int, str]]:
-    """The same for several items of the session's community."""
+    """Return, for each item subject to recusal, which of `people` have a conflict of interest: {person id: ground}."""
     asked = _asked(session, items)
     return dict(zip(asked, recusal_finding.grounds_of(list(asked.values()), people, on), strict=True))
 
 
 def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaItem, recusal_finding.Asked]:
-    """Of the items that somebody may have to stand aside from."""
+    """Return the conflict-of-interest search parameters for each of `items` that is subject to recusal."""
     about = {
         item: (item.subject_kind, item.subject_id)
         for item in items
@@ -117,7 +121,9 @@ def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaI
 
 
 def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, int]:
-    """Within how many metres of each subject a member stands aside: by its own cycle's pack, else the community's."""
+    """Return the recusal distance in metres for each subject id, from its own cycle's rules or else the
+    community's.
+    """
     own = {one: cycle.pack.recusal_metres for one, cycle in cycles.of_subjects(subject_ids).items()}
     others = set(subject_ids) - own.keys()
     return own | (dict.fromkeys(others, cycles.pack_of(session.place_id).recusal_metres) if others else {})
@@ -134,7 +140,10 @@ def aside(
     *,
     ground: str = "",
 ) -> None:
-    """Write that a member stands aside; a vote in the running roll call goes, open challenges have their answer."""
+    """Store a member's recusal from an item and remove their vote if one is in progress on it.
+
+    Open challenges to the member become moot, unless the recusal results from a challenge.
+    """
     if hall.voting is not None and hall.voting.item_id == item.id:
         take_back_vote(hall, person_id)
     db.session.add(
@@ -150,7 +159,11 @@ def aside(
 def challenge(
     by: Actor, session: CouncilSession, item: AgendaItem, person_id: int, reason: str, now: datetime
 ) -> Challenge:
-    """Somebody on the roll, or a member, says in writing that a member has an interest; the member is told."""
+    """File and return a written challenge that a member has a conflict of interest in an item, and notify the
+    member.
+
+    Raises `Refused` once the item has been opened, or if `by` has already challenged that member on it.
+    """
     permit(by, "session.challenge", session.place_id, session.path)
     require(session.state in queries.LIVE, refusals.NOT_OPEN)
     require(item.state in ("waiting", "open"), refusals.ITEM_OVER)
@@ -182,9 +195,10 @@ def challenge(
 
 
 def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datetime) -> None:
-    """The session voted on whether a member stands aside: every open challenge of that member has its answer.
+    """Apply the vote on a recusal motion: recuse the member if it carried, and close their open challenges on the
+    item.
 
-    Called from the act that declares the motion *recuse*, which permits and publishes.
+    The caller checks the permission and updates the live state.
     """
     item = db.session.get_one(AgendaItem, challenge.item_id)
     others = recusal_queries.still_open(challenge.item_id, challenge.person_id)
@@ -196,7 +210,7 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
 
 
 def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
-    """The clock: the item ended without the challenge being put."""
+    """Mark a challenge moot because its item ended without a vote on it; run by the scheduler."""
     session = db.session.get_one(CouncilSession, db.session.get_one(AgendaItem, challenge.item_id).session_id)
     permit(by, "session.settle_challenge", session.place_id, session.path)
     _end(challenge, "settle", by, now)

@@ -1,7 +1,8 @@
-"""Which members have an interest in an item, as far as the program can know: five questions.
+"""Detect members' conflicts of interest in agenda items.
 
-Author and firm (`interested`), their household, declared kin, a declared employer or post in a firm (`firms`), a home
-or property near the subject's point (`site`). What nobody declared, or put on the map, is not found; the page says so.
+Five grounds are checked: being a party (author or contractor), sharing a party's household, declared kinship with a
+party, a declared tie to a contractor involved, and a home or property near the site. Interests that were not
+declared or mapped cannot be detected, and the page says so.
 """
 
 from __future__ import annotations
@@ -28,17 +29,20 @@ Pair = tuple[int, int]
 
 
 class Asked(NamedTuple):
-    """The subject of an item, and how near is near."""
+    """An item's subject to check for conflicts of interest, with the distance that counts as near."""
 
     kind: str
     id: int
     place_id: int
     within: int
-    """Metres."""
+    """Recusal distance in metres."""
 
 
 def grounds_of(every: Sequence[Asked], members: Collection[int], on: date) -> list[dict[int, str]]:
-    """The same for each subject of one community's agenda; what does not depend on the subject is read once."""
+    """Return, for each subject in `every`, the conflicted `members` as {person id: first ground that applies}.
+
+    All subjects must belong to one community; the data they share is loaded once.
+    """
     if not every:
         return []
     place_id = every[0].place_id
@@ -65,12 +69,12 @@ def grounds_of(every: Sequence[Asked], members: Collection[int], on: date) -> li
 
 
 def close_to(place_id: int, people_: Collection[int], on: date) -> set[int]:
-    """Whoever shares a household with one of these people, or is declared kin of one: two statements."""
+    """Return the ids of others who share a household with, or are declared kin of, any of these people."""
     return _beside(people_, [*_housemates(place_id, people_), *_kin(place_id, people_, on)])
 
 
 def _beside(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
-    """Who is no party, but one of a pair with one."""
+    """Return the people who are paired with one of `parties` and are not parties themselves."""
     return {other for one, other in pairs if one in parties and other not in parties}
 
 
@@ -83,7 +87,7 @@ def _list_firms(asked: Asked) -> set[str]:
 
 
 def site(kind: str, subject_id: int) -> At | None:
-    """Where a subject lies on the map, if anybody said so."""
+    """Return a subject's map location, or None if it has none."""
     told = (
         proposal_hooks.get_location(kind, subject_id)
         if proposal_hooks.get_location.is_implemented(kind)
@@ -93,7 +97,7 @@ def site(kind: str, subject_id: int) -> At | None:
 
 
 def _housemates(place_id: int, parties: Collection[int]) -> list[Pair]:
-    """Somebody concerned, and who is of the same household on the community's roll."""
+    """Return (party, housemate) person id pairs for everyone in a party's household on the community's roll."""
     rows = db.session.execute(*_households(place_id, [*parties])).all() if parties else []
     return [(row[0], row[1]) for row in rows]
 
@@ -105,7 +109,7 @@ def _households(place_id: int, parties: Sequence[int]) -> Select[int, int]:
         party, and_(party.place_id == RollEntry.place_id, party.household == RollEntry.household)
     )
     return query.where(
-        party.place_id + 0 == place_id,  # found as a person, not by going through the community's roll
+        party.place_id + 0 == place_id,  # "+ 0" forces lookup by person, not a scan of the roll
         party.household != "",
         RollEntry.removed_at.is_(None),
         party.removed_at.is_(None),
@@ -122,7 +126,7 @@ def _in_force(place_id: int, on: date) -> tuple[ColumnElement[bool], ...]:
 
 
 def _kin(place_id: int, parties: Collection[int], on: date) -> list[Pair]:
-    """Both ways round: a member and whom they declared as kin, where one of them is concerned."""
+    """Return the declared kinships that involve one of `parties`, as person id pairs in both directions."""
     declared = db.session.execute(*_declared_kin(place_id, [*parties], on)).all() if parties else []
     return [pair for one, other in declared for pair in ((one, other), (other, one))]
 
@@ -137,7 +141,7 @@ def _declared_kin(place_id: int, parties: Sequence[int], on: date) -> Executable
 
 
 def _working_for(place_id: int, codes: Collection[Any], on: date) -> set[int]:
-    """Members whose declared employer, post or supplier is a firm concerned."""
+    """Return the ids of members with a declared interest in any organisation with one of these credit codes."""
     if not codes:
         return set()
     query = select(Interest.person_id).where(*_in_force(place_id, on), Interest.credit_code.in_(codes))
@@ -145,7 +149,10 @@ def _working_for(place_id: int, codes: Collection[Any], on: date) -> set[int]:
 
 
 def _homes(place_id: int, on: date) -> list[tuple[int, At]]:
-    """Members' declared homes and properties; each point is opened here and nowhere shown."""
+    """Return (person id, location) for members' declared homes and properties.
+
+    The decrypted points are never shown.
+    """
     return [(who, opened(wrapped, kept)) for who, kept, wrapped in db.session.execute(*_points(place_id, on))]
 
 
@@ -159,21 +166,21 @@ def _points(place_id: int, on: date) -> Executable:
 
 
 def _living_near(asked: Asked, homes: Sequence[tuple[int, At]]) -> set[int]:
-    """Members with one of them within the distance."""
+    """Return the ids of members with a home or property within the recusal distance of the subject."""
     there = site(asked.kind, asked.id) if homes else None
     return {who for who, home in homes if there is not None and is_near(home, there, asked.within)}
 
 
 POINT = "interest_point"
-"""What the vault binds a sealed point to."""
+"""Context label to which the vault binds an encrypted location."""
 
 
 def sealed(wrapped: bytes, at: At) -> bytes:
-    """A point as it is kept."""
+    """Encrypt a location for storage with the member's wrapped data key."""
     return people.vault().seal(wrapped, POINT, f"{at.lon},{at.lat}")
 
 
 def opened(wrapped: bytes, kept: bytes) -> At:
-    """The same point again."""
+    """Decrypt a location stored by `sealed`."""
     lon, lat = people.vault().open(wrapped, POINT, kept).split(",")
     return At(int(lon), int(lat))

@@ -1,4 +1,4 @@
-"""Declaring interests: new rows only; what ended is kept with its end. Each change is disclosed."""
+"""Commands for members' declarations of interest. Declarations are ended, never edited, and changes are published."""
 
 from __future__ import annotations
 
@@ -40,9 +40,10 @@ def declare(
     relation: str = "",
     kin: tuple[str, str] | None = None,
 ) -> Interest:
-    """A member declares one interest; `kin`: the roll code and the name of a relative, together or not at all.
+    """Record, publish and return a member's declaration of interest.
 
-    `none` says that there is nothing, and ends what was declared; anything else ends an earlier `none`.
+    `kin` is a relative's (roll code, name); both must match. Kind ``none`` ends all earlier declarations, and any
+    other kind ends an earlier ``none``.
     """
     permit(by, "council.declare_interests", place.id, place.path)
     today = now.astimezone(ZONE).date()
@@ -79,7 +80,7 @@ def declare(
 
 
 def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
-    """A member ends one of their declarations: it counts until today."""
+    """End one of the member's own declarations of interest as of today, and publish the change."""
     permit(by, "council.declare_interests", place.id, place.path)
     row = interest_queries.own(place.id, by.id, interest_id)
     row.until_on = max(now.astimezone(ZONE).date(), row.since_on)
@@ -89,7 +90,9 @@ def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
 
 
 def put_on_map(by: Actor, place: Place, interest_id: int, at: At, now: datetime) -> None:
-    """A member says where their home or property lies: sealed with their own key, opened only to measure."""
+    """Store the location of a member's declared property, encrypted with their key and used only to measure
+    distances.
+    """
     permit(by, "council.declare_interests", place.id, place.path)
     row = interest_queries.own(place.id, by.id, interest_id)
     require(row.kind == "property", interest_rules.NO_INTEREST)
@@ -103,7 +106,7 @@ def put_on_map(by: Actor, place: Place, interest_id: int, at: At, now: datetime)
 
 
 def _disclose(by: Actor, place: Place, now: datetime) -> None:
-    """The member's register entry as it now stands."""
+    """Publish the member's current declarations of interest in the public log."""
     if not has_log():
         return
     today = now.astimezone(ZONE).date()

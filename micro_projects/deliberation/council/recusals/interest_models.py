@@ -1,4 +1,4 @@
-"""What may touch on a member's judgement (利害关系), declared by the member; what is public, and what is not."""
+"""The table of members' declared interests (利害关系)."""
 
 from datetime import date, datetime
 
@@ -12,7 +12,7 @@ from micro_projects.extensions import Base
 
 
 class Interest(Base):
-    """One interest, from a day on. What changes is a new row; the old one is ended, never rewritten."""
+    """One declared interest and its period. A change ends this row and adds a new one."""
 
     __tablename__ = "interest"
     __table_args__ = (
@@ -30,18 +30,18 @@ class Interest(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
-    """A key of `interest_rules.KINDS`; ``none``: the member says that there is nothing."""
+    """A key of `interest_rules.KINDS`; ``none`` declares that the member has no interests."""
     text: Mapped[str] = mapped_column()
-    """Public."""
+    """Public description of the interest."""
     organisation: Mapped[str] = mapped_column(default="")
     credit_code: Mapped[str] = mapped_column(default="")
-    """统一社会信用代码: how a contractor is recognised."""
+    """Unified social credit code (统一社会信用代码), used to match contractors."""
     relation: Mapped[str] = mapped_column(default="")
-    """Kin: father, sister … Public."""
+    """For kin, the public relationship, such as father or sister."""
     kin_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who that is on the roll. Never public."""
+    """The relative, if on the roll. Never public."""
     point: Mapped[bytes | None]
-    """Where the property lies, ``lon,lat`` sealed with the member's data key (`people.vault`). Never public."""
+    """The property's ``lon,lat``, encrypted with the member's data key (`people.vault`). Never public."""
     since_on: Mapped[date]
     until_on: Mapped[date | None]
     at: Mapped[datetime] = mapped_column()

@@ -1,4 +1,4 @@
-"""Reading declared interests; only what is public leaves this file."""
+"""Queries on members' declared interests."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 class Declared(NamedTuple):
-    """A declaration as everybody reads it."""
+    """The public fields of a declaration of interest."""
 
     id: int
     person_id: int
@@ -32,7 +32,7 @@ class Declared(NamedTuple):
     since_on: date
     until_on: date | None
     placed: bool
-    """Whether its place was put on the map: the place itself stays sealed."""
+    """Whether a location was recorded. The location itself stays encrypted."""
 
 
 def _asked() -> tuple[Any, ...]:
@@ -51,7 +51,7 @@ def _asked() -> tuple[Any, ...]:
 
 
 def register(place_id: int, on: date, *, ended: bool = False) -> dict[int, list[Declared]]:
-    """Every member's interests in force on a day (with those that ended, when asked), by person: one statement."""
+    """Return a community's declarations of interest not ended by `on`, keyed by person id; `ended` includes all."""
     query = select(*_asked()).where(Interest.place_id == place_id)
     if not ended:
         query = query.where(or_(Interest.until_on.is_(None), Interest.until_on > on))
@@ -62,14 +62,14 @@ def register(place_id: int, on: date, *, ended: bool = False) -> dict[int, list[
 
 
 def own(place_id: int, person_id: int, interest_id: int) -> Interest:
-    """A member's own declaration that runs; refused (404) when there is none."""
+    """Return a member's own declaration that has not been ended. Raises `Refused` (404) if there is none."""
     row = db.session.get(Interest, interest_id)
     mine = row if row and (row.place_id, row.person_id, row.until_on) == (place_id, person_id, None) else None
     return require_found(mine, NO_INTEREST)
 
 
 def running(place_id: int, person_id: int) -> Sequence[Interest]:
-    """A member's declarations that were not ended."""
+    """Return a member's declarations of interest that have not been ended."""
     query = select(Interest).where(
         Interest.place_id == place_id, Interest.person_id == person_id, Interest.until_on.is_(None)
     )
@@ -77,7 +77,7 @@ def running(place_id: int, person_id: int) -> Sequence[Interest]:
 
 
 def undeclared(person_id: int, place_ids: Sequence[int]) -> list[str]:
-    """The communities in whose council somebody sits without having declared anything."""
+    """Return the codes of those communities in `place_ids` where the person has no current declaration of interest."""
     return list(db.session.scalars(*_undeclared(person_id, place_ids)))
 
 
@@ -91,7 +91,7 @@ def _undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
 
 
 def on_roll(code: str, name: str) -> int | None:
-    """The person whose roll entry has this code and whose name is this: both, or nobody."""
+    """Return the id of the person on the roll whose entry code and name both match, or None."""
     query = select(RollEntry.person_id).where(RollEntry.code == code.strip(), RollEntry.removed_at.is_(None))
     person_id = db.session.scalar(query)
     if person_id is None or people.secret(person_id, "name") != name.strip():

@@ -1,4 +1,4 @@
-"""What a member declares (利害关系): kinds, what each must hold. Pure."""
+"""Pure rules for declarations of interest (利害关系): their kinds and validation."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ KINDS = {
     "other": N_("其他"),
     "none": N_("没有利害关系"),
 }
-"""``none`` is a declaration too: the member says that there is nothing."""
+"""Kinds of interest, with labels. ``none`` explicitly declares that there are no interests."""
 OF_FIRMS = tuple(kind for kind in KINDS if kind != "none")
-"""What may name a firm: a relative or a tenant may have one, too."""
+"""Kinds that may name an organisation; a relative or tenant can own one too."""
 CREDIT_CODE = re.compile(r"[0-9A-HJ-NPQRTUWXY]{18}")
-"""统一社会信用代码 (GB 32100): eighteen digits and capital letters without I, O, S, V, Z."""
+"""Unified social credit code (GB 32100): 18 digits and capital letters, excluding I, O, S, V and Z."""
 PROPERTY_TEXT = N_("有房产或住处申报，位置不公开")
 
 NOTHING_SAID = Refusal(
@@ -52,5 +52,5 @@ OFF_THE_MAP = replace(NO_MAP, why=N_("这个位置不在本社区的地图范围
 
 
 def is_credit_code(code: str) -> bool:
-    """Whether it has the form of one."""
+    """Return whether `code` has the format of a unified social credit code. The check digit is not verified."""
     return CREDIT_CODE.fullmatch(code) is not None

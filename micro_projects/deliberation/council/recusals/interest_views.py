@@ -1,4 +1,4 @@
-"""The public register of interests, and a member's own declarations; a home is pressed on the map and stays sealed."""
+"""Pages for the public register of interests and for a member's own declarations."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
 SIZES = (288, 640)
-"""How wide the map to press on is drawn, in pixels."""
+"""Available widths of the clickable map, in pixels."""
 
 
 @bp.get("/c/<place>/council/register")
 @allow("council.read")
 def interest_register(place: str) -> Any:
-    """Every member with what they declared, what ended included; who has declared nothing is named."""
+    """Show every council member's declared interests, including ended ones and who has declared nothing."""
     community = places.community(place)
     return render_template(
         "deliberation/council/recusals/register.html",
@@ -47,7 +47,7 @@ def interest_register(place: str) -> Any:
 @bp.route("/c/<place>/council/interests", methods=["GET", "POST"])
 @allow("council.declare_interests")
 def interests(place: str) -> Any:
-    """A member's own declarations, and the form for one more."""
+    """Show the current member's declarations of interest, or submit a new one."""
     community, form = places.community(place), DeclareInterest()
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
@@ -90,7 +90,7 @@ def _own_page(place: Place, form: DeclareInterest, extra: Any = None) -> str:
 @bp.post("/c/<place>/council/interests/<int:interest>/end")
 @allow("council.declare_interests")
 def end_interest(place: str, interest: int) -> Any:
-    """It holds no more."""
+    """End one of the current member's declarations of interest."""
     community = places.community(place)
     with publish() as at:
         interest_actions.end(get_actor(), community, interest, at)
@@ -100,7 +100,7 @@ def end_interest(place: str, interest: int) -> Any:
 @bp.route("/c/<place>/council/interests/<int:interest>/point", methods=["GET", "POST"])
 @allow("council.declare_interests")
 def interest_point(place: str, interest: int) -> Any:
-    """The map to press on: where the home or property lies, which nobody is shown."""
+    """Show a map on which a member marks a declared property, or store the clicked location, which stays private."""
     community = places.community(place)
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
     row = interest_queries.own(community.id, get_actor().id, interest)

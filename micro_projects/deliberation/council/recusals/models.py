@@ -1,4 +1,4 @@
-"""Who stands aside from which item (回避), and who asked in writing that somebody should."""
+"""Tables for recusals (回避) and for written challenges requesting one."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ from micro_projects.extensions import Base
 
 
 class Recusal(Base):
-    """A member stands aside from one item (回避): subtracted from its base."""
+    """A member's recusal (回避) from one agenda item, which removes them from its quorum base."""
 
     __tablename__ = "recusal"
     __table_args__ = (
@@ -26,16 +26,16 @@ class Recusal(Base):
     item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     source: Mapped[str]
-    """``declared`` by the member, ``found`` by the program, or decided by the session (``challenged``)."""
+    """``declared`` by the member, ``found`` automatically, or decided after a challenge (``challenged``)."""
     ground: Mapped[str] = mapped_column(default="")
-    """What the program found: a key of `rules.GROUNDS`."""
+    """For an automatic recusal, a key of `rules.GROUNDS`."""
     reason: Mapped[str]
-    """As everybody reads it: the member's words, or a sentence of ours (a message id, without places in it)."""
+    """The public reason: the member's own text, or a message id without placeholders."""
     at: Mapped[datetime]
 
 
 class Challenge(HasState, Base):
-    """Somebody says in writing that a member has an interest in an item (申请回避); the session decides."""
+    """A written claim (申请回避) that a member has a conflict of interest in an item. The session votes on it."""
 
     __tablename__ = "recusal_challenge"
     __table_args__ = (
@@ -47,10 +47,10 @@ class Challenge(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The member meant."""
+    """The challenged member."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     reason: Mapped[str]
-    """In the challenger's words; read by the council, not by everybody."""
+    """The challenger's text, visible to the council but not to the public."""
     at: Mapped[datetime]
 
 
@@ -75,7 +75,7 @@ add_check_trigger(
         f"AND i.state IN ('waiting', 'open') AND i.purpose NOT IN ({_NOBODY}))"
     ),
 )
-# Carried means stood aside: neither without the other.
+# A challenge can be marked carried only if the recusal exists.
 add_check_trigger(
     "recusal_challenge_carried",
     "recusal_challenge",

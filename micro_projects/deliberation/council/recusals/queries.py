@@ -1,4 +1,4 @@
-"""Reading who stands aside, and who was asked to."""
+"""Queries on recusals and recusal challenges."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ from micro_projects.kernel.refusal import require_found
 
 
 class OpenChallenge(NamedTuple):
-    """A challenge with the names it is shown by."""
+    """A recusal challenge, in any state, with the names needed to display it."""
 
     id: int
     item_id: int
     number: int
-    """The item's."""
+    """The agenda item's number."""
     person_id: int
     name: str
     by_id: int
@@ -61,7 +61,7 @@ def _challenges() -> Select[*tuple[Any, ...]]:
 
 
 def open_challenges(item_id: int) -> list[OpenChallenge]:
-    """What is put to the vote when an item opens: one for each member meant, the first that was filed."""
+    """Return the earliest open challenge against each member on an item. These are voted on when the item opens."""
     once: dict[int, OpenChallenge] = {}
     for row in db.session.execute(*_open_challenges(item_id)):
         once.setdefault(row[3], OpenChallenge(*row))
@@ -74,14 +74,14 @@ def _open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def challenges_in(session_id: int) -> list[OpenChallenge]:
-    """Every challenge of a session, item after item: one statement."""
+    """Return all recusal challenges in a session, in agenda order."""
     rows = db.session.execute(_challenges().where(AgendaItem.session_id == session_id))
     return [OpenChallenge(*row) for row in rows]
 
 
 @unpacks_until("reason")
 class Stood(NamedTuple):
-    """A member who stands aside, as the page shows it."""
+    """Display data for one recused member."""
 
     name: str
     source: str
@@ -90,7 +90,7 @@ class Stood(NamedTuple):
 
 
 def aside_in(session_id: int) -> dict[int, list[Stood]]:
-    """Who stands aside in a session, by item: one statement."""
+    """Return a session's recused members, keyed by agenda item id."""
     query = (
         select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason, Person.id)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)
@@ -104,18 +104,18 @@ def aside_in(session_id: int) -> dict[int, list[Stood]]:
 
 
 def items(session_id: int) -> Sequence[AgendaItem]:
-    """The items of a session, in order."""
+    """Return a session's agenda items in order."""
     query = select(AgendaItem).where(AgendaItem.session_id == session_id)
     return db.session.scalars(query.order_by(AgendaItem.number)).all()
 
 
 def challenge(challenge_id: int) -> Challenge:
-    """One challenge; refused (404) when there is none."""
+    """Return the recusal challenge with this id. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(Challenge, challenge_id), NO_CHALLENGE)
 
 
 def still_open(item_id: int, person_id: int) -> list[Challenge]:
-    """The open challenges of one member in one item."""
+    """Return the open challenges against one member on one item, oldest first."""
     query = select(Challenge).where(
         Challenge.item_id == item_id, Challenge.person_id == person_id, Challenge.state == "open"
     )
@@ -123,7 +123,7 @@ def still_open(item_id: int, person_id: int) -> list[Challenge]:
 
 
 def has_challenged(item_id: int, person_id: int, by_id: int) -> bool:
-    """Whether somebody has challenged this member in this item already."""
+    """Return whether `by_id` has already challenged the member `person_id` on this item."""
     query = select(Challenge.id).where(
         Challenge.item_id == item_id, Challenge.person_id == person_id, Challenge.by_id == by_id
     )
@@ -131,13 +131,15 @@ def has_challenged(item_id: int, person_id: int, by_id: int) -> bool:
 
 
 def stands_aside(item_id: int, person_id: int) -> bool:
-    """Whether a member stands aside from an item."""
+    """Return whether a member is recused from an agenda item."""
     query = select(Recusal.id).where(Recusal.item_id == item_id, Recusal.person_id == person_id)
     return db.session.scalar(query) is not None
 
 
 def left_open() -> list[tuple[int, datetime]]:
-    """Open challenges of items that are over, and since when: the clock settles them."""
+    """Return (challenge id, time of the item's last state change) for open challenges whose item or session has
+    ended.
+    """
     query = (
         select(Challenge.id, AgendaItem.state_since)
         .join(AgendaItem, AgendaItem.id == Challenge.item_id)
@@ -154,7 +156,9 @@ def left_open() -> list[tuple[int, datetime]]:
 
 
 def by_the_office(item_ids: Sequence[int]) -> list[tuple[int, int]]:
-    """Items, and who is to stand aside from them: the sub-district said so when the same matter was called before."""
+    """Return (item id, person id) for each recusal that the sub-district ordered on the same subject and purpose
+    before.
+    """
     return [(row[0], row[1]) for row in db.session.execute(*_by_the_office(item_ids))]
 
 

@@ -1,4 +1,4 @@
-"""Standing aside (回避): on which grounds, how near is near, the life of a challenge. Pure (procedure: Sessions)."""
+"""Pure recusal (回避) rules: the grounds, distance calculation and the state machine for challenges."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ CHALLENGE = Machine(
     (
         step("open", "carry", "carried", "moderator", "sessions"),
         step("open", "lose", "lost", "moderator", "sessions"),
-        # the member stood aside before it was put, or the item ended without it
+        # The member was recused before the vote, or the item ended without one.
         step("open", "settle", "moot", f"council_member moderator {CLOCK}", "sessions"),
     ),
     finals=("carried", "lost", "moot"),
@@ -42,12 +42,12 @@ GROUNDS = {
     "firm": N_("在承接单位工作或任职"),
     "property": N_("房产或住处离项目地点不到规定的距离"),
 }
-"""What the program finds, as everybody reads it: that there is an interest, never where somebody lives."""
+"""Public wording of each automatic recusal ground. It never reveals where a member lives."""
 CARRIED = N_("会议表决认为应当回避")
 GRANTED = N_("上次会议交街道决定，街道认为应当回避")
 
 EARTH_METRES = 6_371_008.8
-"""The mean radius (IUGG)."""
+"""Mean radius of the Earth (IUGG)."""
 
 NO_CHALLENGE = Refusal("no_challenge", N_("没有这一份回避申请。"), N_("请从会议的回避页面查找。"), 404)
 CHALLENGED_ALREADY = Refusal(
@@ -69,14 +69,14 @@ NO_REASON = Refusal(
 
 
 class At(NamedTuple):
-    """A place on earth: WGS-84, in millionths of a degree."""
+    """A WGS-84 location in millionths of a degree."""
 
     lon: int
     lat: int
 
 
 def metres(a: At, b: At) -> float:
-    """How far apart two places are, along a great circle (haversine): to a few centimetres at this scale."""
+    """Return the great-circle (haversine) distance between two locations, in metres."""
     lat_a, lat_b = radians(a.lat / 1e6), radians(b.lat / 1e6)
     lon = radians((b.lon - a.lon) / 1e6)
     h = sin((lat_b - lat_a) / 2) ** 2 + cos(lat_a) * cos(lat_b) * sin(lon / 2) ** 2
@@ -84,12 +84,12 @@ def metres(a: At, b: At) -> float:
 
 
 def is_near(a: At | None, b: At | None, within: int) -> bool:
-    """Whether two places lie within a number of metres; what is not known is not near."""
+    """Return whether two locations are at most `within` metres apart; False if either is unknown."""
     return a is not None and b is not None and metres(a, b) <= within
 
 
 def ground_of(kind: str, ground: str) -> str:
-    """A ground as it is said of a subject of `kind`: a project has more than its author."""
+    """Return the `GROUNDS` key for a ground on a subject of `kind`; a project has more parties than its author."""
     if ground == "author":
         return {"proposal": "author", "project": "party"}.get(kind, "interested")
     variant = f"{ground}_party"

@@ -1,4 +1,4 @@
-"""Who stands aside from what in a session, why, and asking in writing that a member should."""
+"""Pages for viewing a session's recusals and challenging a member."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/sessions/<code>/recusals")
 @allow("session.read")
 def recusals(code: str) -> Any:
-    """Item after item: who stands aside and why, what was asked."""
+    """Show each agenda item's recusals, their reasons and any challenges."""
     session, place = queries.session_and_place(code)
     return _page(session, place, ChallengeForm(None))
 
@@ -38,7 +38,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
     who, items = get_actor_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
     open_items = [i for i in items if i.state == "waiting" and i.purpose not in rules.NO_RECUSAL]
-    # nothing is chosen beforehand: a careless press must not name somebody
+    # Preselect nothing, so that a careless click cannot challenge a member.
     form.item.choices = [
         SelectChoice("", _("请选择")),
         *(
@@ -84,7 +84,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
 @bp.post("/sessions/<code>/challenges")
 @allow("session.challenge")
 def challenge(code: str) -> Any:
-    """Say in writing that a member has an interest in an item."""
+    """Submit a written challenge that a member has a conflict of interest in an item."""
     session, place = queries.session_and_place(code)
     form = ChallengeForm()
     none = SelectChoice("", "")
