@@ -1,4 +1,4 @@
-"""Who may do what with projects. Supervisors also have to be drawn for the very project (oversight answers)."""
+"""Permissions for projects, by role. Supervisors must also have been drawn for the project in question."""
 
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 

@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The `projects` blueprint; its routes are in the `*views.py` modules of this package."""
 
 from flask import Blueprint
 

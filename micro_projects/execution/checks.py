@@ -1,4 +1,4 @@
-"""Invariants 2, 8, 9, 13 and 14 of projects on the data."""
+"""Integrity checks of stored project data against invariants 2, 8, 9, 13 and 14."""
 
 from __future__ import annotations
 
@@ -34,22 +34,25 @@ PAYING = ("pay", "release_retention")
 
 
 def gates() -> Iterator[Finding]:
-    """No contract before E1, no settlement before E3 was over."""
+    """Yield a finding for each contract signed before notice E1 ended, or settlement begun before E3 ended."""
     yield from disclosure_checks.behind(BEHIND)
 
 
-# -- 8, 13 -----------------------------------------------------------------------------------------------
+# Invariants 8 and 13: ledger limits and single payment
 
 
 def money() -> Iterator[Finding]:
-    """paid ≤ contracted + supplements ≤ resolved + supplements + what others paid; of public money no more than the
-    cap: from the postings alone."""
+    """Yield a finding for each project whose ledger postings break a spending limit.
+
+    Requires paid ≤ contracted + supplements ≤ approved + supplements + contributions, and public money within the
+    project's cap.
+    """
     moved = _moved()
     query = select(Project, SubjectRow.code).join(SubjectRow, SubjectRow.id == Project.id)
     for project, code in db.session.execute(query):
         sums = moved[project.id]
         more = sums["supplement"] + sums["rescope"]
-        # what a replaced contract left unused came back to the project
+        # The unused part of a replaced contract returned to the project.
         contracted = sums["contract"] - sums["replace"] + sums["supplement"] - sums["reduce"]
         if project.id in moved and sums["commit"] != project.approved.fen:
             yield Finding(
@@ -64,9 +67,10 @@ def money() -> Iterator[Finding]:
 
 
 def _moved() -> defaultdict[int, defaultdict[str, int]]:
-    """Fen by project and act; of a contract only what was bound by it, of a reversal what came back to it.
+    """Return posted totals in fen, by project id and posting kind (`act`).
 
-    A supplement before a contract is a ``rescope``: what is bound of it is in that contract's amount.
+    Contract and reversal postings count only where they debit `contracted`. A supplement made before the contract
+    is reported as `rescope`, because the contract amount already includes it.
     """
     debit = aliased(LedgerAccount)
     query = (
@@ -89,7 +93,7 @@ def _fen(amount: object) -> int:
 
 
 def plans() -> Iterator[Finding]:
-    """What was voted is what was approved; a payment plan stays within its contract; an invoice is used once."""
+    """Yield findings for approved amounts that differ from the vote, plans over contract and reused invoices."""
     voted = (
         select(SubjectRow.code)
         .select_from(Project)
@@ -119,8 +123,10 @@ def plans() -> Iterator[Finding]:
 
 
 def paid_once() -> Iterator[Finding]:
-    """Every released request moved exactly its amount, once, and back when it was reversed; nothing was paid without
-    one; no final account is lost.
+    """Yield a finding wherever the ledger disagrees with the payment requests.
+
+    A released request must be posted exactly once, and posted back if reversed; no payment may lack a request;
+    every settled project must have its final account.
     """
     row = PaymentRequest
     query = select(
@@ -146,7 +152,7 @@ def paid_once() -> Iterator[Finding]:
 
 
 def _moved_for(*acts: str) -> Any:
-    """What acts moved by order of a request."""
+    """Return a correlated subquery summing a payment request's postings of the given kinds."""
     query = select(func.coalesce(func.sum(Posting.amount), 0)).where(
         Posting.voucher_id == PaymentRequest.id,
         Posting.act.in_(acts),
@@ -155,11 +161,14 @@ def _moved_for(*acts: str) -> Any:
     return query.correlate(PaymentRequest).scalar_subquery()
 
 
-# -- 9 ---------------------------------------------------------------------------------------------------
+# Invariant 9: separation of duties
 
 
 def payments() -> Iterator[Finding]:
-    """Requested, verified and released by three people, the same that the journal names."""
+    """Yield findings for payments not requested, verified and released by three different people.
+
+    Also checks that a second person confirmed each reversal and that the audit trail names the same people.
+    """
     row = PaymentRequest
     same = or_(
         row.verified_by == row.requested_by,
@@ -185,7 +194,7 @@ def payments() -> Iterator[Finding]:
 
 
 def work() -> Iterator[Finding]:
-    """Nobody inspects, verifies or accepts their own work; what counts as done was verified by a person."""
+    """Yield findings for milestones and acceptances that were not checked by independent people."""
     m, a = Milestone, Acceptance
     passed = exists().where(
         MilestoneCheck.milestone_id == m.id,
@@ -215,11 +224,11 @@ def work() -> Iterator[Finding]:
         yield Finding(PEOPLE, f"project {code}: acceptance {number} was not co-signed by another person")
 
 
-# -- 14 --------------------------------------------------------------------------------------------------
+# Invariant 14: no project is stuck
 
 
 def waits() -> Iterator[Finding]:
-    """Every wait is a known one with a known holder; the parts of a contract make one whole."""
+    """Yield findings for open tasks of unknown kind or holder, and milestone weights not totalling 100%."""
     query = select(Wait, SubjectRow.code).join(SubjectRow, SubjectRow.id == Wait.project_id)
     for wait, code in db.session.execute(query.where(Wait.met_at.is_(None))):
         if wait.what not in WAITS or wait.holder not in HOLDERS:

@@ -1,4 +1,4 @@
-"""What is due in projects, for the clock: each one statement."""
+"""Queries that find the project work due for scheduled jobs."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.extensions import db
 
 
 def to_report(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
-    """Months over, of projects under contract, whose E2 is not posted: (project, month's start, its end)."""
+    """Return (project id, month start, month end) for each past month that lacks its progress notice (E2)."""
     done = set(db.session.scalars(select(DueWork.key).where(DueWork.job == "project.progress")))
     query = (
         select(Project.id, Contract.at)
@@ -46,7 +46,7 @@ def to_report(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 
 
 def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
-    """Projects whose warranty is over while something is kept back, and whose firms were not told."""
+    """Select projects whose warranty has ended with retention still held and contractors not yet notified."""
     told = exists().where(DueWork.job == "project.retention", DueWork.key == cast(Project.id, Text))
     kept = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
     query = select(Project.id, Project.retention_until).join(LedgerAccount, kept)
@@ -55,13 +55,13 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
-    """Mendings that are still waited for, though the time to ask for their pay is over."""
+    """Select repair orders still awaited after the period for requesting their payment has ended."""
     query = select(Mending.id, Mending.at).join(Wait, (Wait.what == "mend") & (Wait.ref_id == Mending.id))
     return query.where(Wait.met_at.is_(None), Mending.at <= now - ASKED_WITHIN)
 
 
 def select_suspended_awards(now: Moment) -> Select[*tuple[Any, ...]]:
-    """Awards whose contract is to be signed while their firm is suspended."""
+    """Select awards that await a contract while their contractor is suspended."""
     to_sign = (Wait.project_id == Award.project_id) & (Wait.what == "contract") & Wait.met_at.is_(None)
     query = select(Award.id, Suspension.begins_at).join(Wait, to_sign)
     query = query.join(Suspension, Suspension.contractor_id == Award.contractor_id)
@@ -69,7 +69,7 @@ def select_suspended_awards(now: Moment) -> Select[*tuple[Any, ...]]:
 
 
 def select_left_running() -> Select[*tuple[Any, ...]]:
-    """Terminated projects with a variation or a pause that is open, or that wait for what nobody can do."""
+    """Select terminated projects that still have an open variation, pause or delivery task."""
     left = or_(
         exists().where(Variation.project_id == Project.id, Variation.state.in_(OPEN_VARIATIONS)),
         exists().where(Pause.project_id == Project.id, Pause.resumed_at.is_(None)),
@@ -79,7 +79,7 @@ def select_left_running() -> Select[*tuple[Any, ...]]:
 
 
 def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:
-    """Waits past their limit, not yet disclosed as such."""
+    """Return (task id, deadline) for open project tasks that are overdue but not yet published as such."""
     query = select(Wait.id, Wait.due_at).where(
         Wait.met_at.is_(None), Wait.overdue_at.is_(None), Wait.due_at <= now
     )
@@ -88,14 +88,14 @@ def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:
 
 
 def waiting_in(cycle_id: int, steps: Sequence[str]) -> Sequence[Project]:
-    """A cycle's projects that wait for one of these steps."""
+    """Return a cycle's projects that have an open task for one of `steps`."""
     waits = exists().where(Wait.project_id == Project.id, Wait.what.in_(steps), Wait.met_at.is_(None))
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return db.session.scalars(query.where(SubjectRow.cycle_id == cycle_id, waits).order_by(Project.id)).all()
 
 
 def objections_to(project_id: int, kind: str) -> Sequence[Objection]:
-    """To a project's notices of a kind, open or not."""
+    """Return all objections, open or decided, to a project's notices of the given kind."""
     query = (
         select(Objection)
         .join(Notice, Notice.id == Objection.notice_id)

@@ -1,4 +1,4 @@
-"""What each role finds on its desk: what projects wait for, by deadline."""
+"""Task list entries for projects, by role and deadline."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ REGISTER = N_("登记您的单位，登记后才能报价")
 
 
 def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
-    """Where it is done: most on the project's page, what concerns one payment on the payment's."""
+    """Return the endpoint and URL arguments of the page on which a task is done."""
     if row.what == "confirm_speaker":
         return "projects.speaker", {"credit_code": row.code}
     if row.what == "confirm_strike":
@@ -61,7 +61,7 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """The items of `actor`'s roles in the places they hold them, soonest first; mostly three statements."""
+    """Return the project tasks for `actor`'s task list, soonest first (usually three queries)."""
     items = [
         DeskItem(
             TITLES[row.what],

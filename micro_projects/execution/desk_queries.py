@@ -1,4 +1,4 @@
-"""The desk's reads: one statement each."""
+"""Queries for the project entries of the task list."""
 
 from __future__ import annotations
 
@@ -55,11 +55,11 @@ from micro_projects.web import context
 OFFICES = frozenset({"worker", "officer", "finance", "district"})
 OF_ACCOUNT = ("answer_account", "decide_account")
 STRIKING = frozenset({"officer", "finance", "district"})
-"""On whose desks a project's counter-entry may wait."""
+"""Roles that may be asked to confirm the reversal of a project's ledger entry."""
 
 
 class Row(NamedTuple):
-    """A thing to do."""
+    """An open task with its deadline and its project's code and title."""
 
     what: str
     title: str
@@ -69,13 +69,13 @@ class Row(NamedTuple):
 
 
 def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) -> Sequence[Row]:
-    """What waits for a person: for their office in its places, for their firm, for them as drawn supervisor."""
+    """Return the open project tasks that `actor` may do as staff, contractor or supervisor, soonest first."""
     supervises = "supervisor" in actor.roles and project_hooks.find_supervised_projects.is_implemented()
     if not (supervises or actor.roles & {*OFFICES, "contractor"}):
         return []
     supervised = list(project_hooks.find_supervised_projects(actor.id)) if supervises else []
     rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
-    # no table says who is tied to a firm that mends or is to owe again: it is compared whenever that waits
+    # Conflicts of interest for repairs and ledger reversals are not stored, so they are computed here.
     at = now or context.now()
     mendings = [row[-1] for row in rows if row[-1] is not None and row[0] != "confirm_strike"]
     barred = mendings_barred(actor.id, mendings, at) if mendings else set()
@@ -116,7 +116,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         .where(
             Wait.met_at.is_(None),
             or_(false(), *mine),
-            Wait.what != "draw_evaluation",  # it stands there as a lot
+            Wait.what != "draw_evaluation",  # Listed separately, as a random draw.
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
@@ -139,7 +139,10 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
 
 
 def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """As waits, with a firm's credit code and name in the place of a project's."""
+    """Select contractor representative changes that `actor` may confirm, shaped like task rows.
+
+    The contractor's credit code and name fill the project columns.
+    """
     change, firm = SpeakerChange, (Contractor.credit_code, Contractor.name)
     return (
         select(literal("confirm_speaker"), literal(""), null(), *firm, null(), change.id)
@@ -151,7 +154,10 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 
 def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """As waits, with the number of the posting as their title and their own id in the place of a mending's."""
+    """Select ledger reversals that await confirmation, shaped like task rows.
+
+    The posting number fills the title column and the reversal's id the `mending` column.
+    """
     about = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
     here = [starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in STRIKING]
     return (
@@ -165,9 +171,10 @@ def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 
 def _turn_of(role: str) -> ColumnElement[bool]:
-    """What waits for an office; that money came back is confirmed by finance or by an officer.
+    """Return a SQL condition for the tasks that a staff role handles.
 
-    A disputed account is every free officer's, and the district's too once it is late.
+    Finance or an officer confirms payment reversals. Officers handle disputed final accounts, as does the district
+    once they are overdue.
     """
     own, account = Wait.holder == role, Wait.what.in_(OF_ACCOUNT)
     if role == "district":
@@ -178,7 +185,10 @@ def _turn_of(role: str) -> ColumnElement[bool]:
 
 
 def _took_the_step_before(person_id: int) -> ColumnElement[bool]:
-    """As `waiting.hands_before`, of each row: whatever office they hold now, the next step is another's."""
+    """Return a SQL condition for tasks whose previous step this person took, so another person must do them.
+
+    This is the SQL counterpart of `waiting.hands_before`.
+    """
     request = exists().where(
         PaymentRequest.id == Wait.ref_id,
         or_(PaymentRequest.requested_by == person_id, PaymentRequest.verified_by == person_id),
@@ -214,7 +224,7 @@ def _took_the_step_before(person_id: int) -> ColumnElement[bool]:
 
 
 def _had_a_hand(person_id: int) -> ColumnElement[bool]:
-    """Whether somebody said that the payment came back, paid it or was paid: another one confirms it."""
+    """Return a SQL condition: the person requested or released the payment, or proposed its reversal."""
     proposed = exists().where(
         Reversal.request_id == Wait.ref_id, Reversal.decided_at.is_(None), Reversal.proposed_by == person_id
     )
@@ -226,7 +236,7 @@ def _had_a_hand(person_id: int) -> ColumnElement[bool]:
 
 
 def _took_part(person_id: int) -> ColumnElement[bool]:
-    """Whether somebody answered the project's account, or did anything about the project by its journal."""
+    """Return a SQL condition: the person answered the draft final account or otherwise handled the project."""
     answered = exists().where(
         SettlementDraft.project_id == Wait.project_id, SettlementDraft.answered_by == person_id
     )
@@ -235,7 +245,10 @@ def _took_part(person_id: int) -> ColumnElement[bool]:
 
 
 def _of_firm(person_id: int) -> ColumnElement[bool]:
-    """What waits for somebody's firm: under its contract in force, or money of one that ended."""
+    """Return a SQL condition for tasks of the contractor this person represents.
+
+    Covers the contract in force, repair orders and money outstanding under ended contracts.
+    """
     signed = (
         select(Contract.id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
@@ -257,7 +270,10 @@ def _of_firm(person_id: int) -> ColumnElement[bool]:
 
 
 def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
-    """Unanswered invitations, but to their own or their household's proposal; none while the firm is suspended."""
+    """Return the open invitations for which `actor`'s company has not yet quoted.
+
+    Excludes proposals by `actor` or their household, and is empty while the company is suspended.
+    """
     newest = (
         select(func.max(Procurement.id))
         .where(Procurement.project_id == Project.id)

@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of entry that projects publish in the public log."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ NAMELESS = {
     "confirm_reversal": N_("确认付款已经冲回"),
     "request_again": N_("重新请款"),
 }
-"""Waits whose words name one of several; in facts its name stands beside."""
+"""Labels for tasks whose usual label includes an item's name; log facts carry that name separately."""
 KINDS = (
     DisclosureKind(
         "notice.E1",
@@ -222,4 +222,4 @@ CODES = ending_disclosures.CODES | {
     "project.why": WHYS | VOID,
     "role": {"author": OVERSEERS["author"]},
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Labels for the codes in log facts, by fact key (see `kernel.disclosure.Codes`)."""

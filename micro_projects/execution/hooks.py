@@ -1,4 +1,4 @@
-"""What projects answer and hear."""
+"""Hook implementations for projects: lookups, council motions and reactions to notices and objections."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A project as others speak of it."""
+    """Return the title and URL of each given project, keyed by id."""
     rows = db.session.scalars(*_with_ids(list(ids)))
     return {p.id: Described(p.title, f"/projects/{p.code}") for p in rows}
 
@@ -72,17 +72,17 @@ def _with_ids(ids: Sequence[int]) -> Select[Project]:
 
 
 def interested(subject_id: int) -> set[int]:
-    """Its proposal's authors, and whoever speaks for a firm that was awarded it."""
+    """Return the ids of people with an interest in a project: proposal authors and contractor representatives."""
     return asked_queries.interested(subject_id)
 
 
 def firms(subject_id: int) -> set[str]:
-    """The credit codes of firms that were awarded it or signed: council members who work there stand aside."""
+    """Return the credit codes of a project's contractors; council members employed by them must recuse."""
     return asked_queries.firms(subject_id)
 
 
 def site(subject_id: int) -> tuple[int, int] | None:
-    """Where it lies: where its proposal does."""
+    """Return the map coordinates of a project, taken from its proposal, or None."""
     there: tuple[int, int] | None = proposal_hooks.get_location(
         "proposal", queries.by_id(subject_id).proposal_id
     )
@@ -90,12 +90,12 @@ def site(subject_id: int) -> tuple[int, int] | None:
 
 
 def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:
-    """How much money the variations that wait for the council move, by project."""
+    """Return the amounts of the variations awaiting the council, keyed by project id."""
     return asked_queries.variation_amounts(ids)
 
 
 def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
-    """P14: a project is born, its money committed (X1)."""
+    """Create the project for an approved proposal (P14) and commit its money (X1)."""
     cost = asked_queries.resolved_cost(proposal.id)
     if cost is None:
         cost = opinions.price(proposal.id)
@@ -105,9 +105,10 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 
 
 def waits_for(subject_id: int, notice: Any) -> bool:
-    """Whether a step waits for that notice: of a terminated project only a firm's suspension does.
+    """Return whether a step of the project is waiting for this notice to take effect.
 
-    None waits for that of an award that fell, or that falls now because its firm is suspended.
+    In a terminated project only a suspension (E7) waits. Nothing waits for an award notice if the award was
+    cancelled or its contractor is suspended.
     """
     if notice.kind != "E7" and queries.by_id(subject_id).state == "terminated":
         return False
@@ -118,7 +119,7 @@ def waits_for(subject_id: int, notice: Any) -> bool:
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """E1, E3, E6, E7 let go."""
+    """Continue a project after its notice of `kind` (E1, E3, E6 or E7) takes effect."""
     project = queries.by_id(subject_id)
     if kind == "E1" and project.state == "procuring" and procurement_queries.award_let_go(project.id):
         if not procurement_award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
@@ -126,7 +127,8 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)
     elif kind == "E3" and project.state == "settling" and not waiting.is_open(project, "settle"):
-        waiting.open_task(project, "settle", "finance", now)  # it rested while the corrected notice hung
+        # The task was closed while the corrected notice was posted.
+        waiting.open_task(project, "settle", "finance", now)
     elif kind == "E6":
         variation_actions.variation_stands(project, by, now)
     elif kind == "E7":
@@ -136,7 +138,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
 
 
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
-    """The table of outcomes for E1, E3, E6, E7."""
+    """Dispatch an upheld objection to the handler for the project notice's kind (E1, E3, E6 or E7)."""
     project = queries.by_id(subject_id)
     if outcome != "fact":
         shut_gates([as_corrected(notice, project)], [project.id])
@@ -159,20 +161,20 @@ HOLDING = (
 
 
 def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
-    """What holds a step began or ended."""
+    """Adjust a project's deadlines when a log entry starts or ends a hold, such as an objection or freeze."""
     if kind.startswith("objection.") or kind in HOLDING:
         overdue_actions.move_limits(CLOCK_ACTOR, queries.by_id(ref.id), at)
 
 
 def disclosed_of_cycle(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
-    """The money of all its projects was frozen, or moves again."""
+    """Adjust the deadlines of a cycle's projects when its funds are frozen or unfrozen."""
     if kind in FREEZING:
         for project in clock_queries.waiting_in(ref.id, tuple(overdue_actions.HELD)):
             overdue_actions.move_limits(CLOCK_ACTOR, project, at)
 
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Variations that wait for the council's motion."""
+    """Return agenda items for a community's variations that await a council motion."""
     asked = asked_queries.variations_for_council(place_id)
     until = waiting.until([p for p, _ in asked], "vary_council")
     return [
@@ -197,7 +199,7 @@ def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def vary_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The motion on a variation was declared."""
+    """Apply the declared result of the council's motion on a project's variation."""
     variation_actions.variation_decided(queries.by_id(subject_id), choice == "carry", by, now)
 
 
@@ -213,14 +215,17 @@ SILENT = N_("承接单位没有按期说明情况。")
 
 
 def _side(made: Termination) -> Sentence | str:
-    """Where the council reads the firm's side; what comes late changes nothing of a motion that was called."""
+    """Return the motion's sentence on whether the contractor responded; empty if there is no contractor.
+
+    A late response is ignored so that the text of a called motion does not change.
+    """
     if made.hear_until is None:
         return ""
     return build_message(SIDE if made.heard_at and made.heard_at <= made.hear_until else SILENT)
 
 
 def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Terminations that wait for the council's motion: once the firm was heard, or had its time."""
+    """Return agenda items for proposed terminations whose contractor has responded or run out of time."""
     asked = asked_queries.terminations_for_council(place_id, now)
     until = waiting.until([p for p, _ in asked], "terminate_council")
     return [
@@ -236,18 +241,18 @@ def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def terminate_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The motion to terminate was declared."""
+    """Apply the declared result of the council's motion to terminate a project."""
     termination_actions.termination_decided(queries.by_id(subject_id), choice == "carry", by, now)
 
 
 def cycle_unfinished(cycle_id: int) -> bool:
-    """Whether a project of the cycle is not final, or an advance is still to come back."""
+    """Return whether the cycle has an unfinished project or an advance still to be repaid."""
     return asked_queries.is_unfinished(cycle_id)
 
 
 def proposal_life(proposal_id: int) -> dict[str, str] | None:
-    """The project a proposal became, for the proposal's page."""
-    state = db.session.get_one(Proposal, proposal_id).state  # on its page it is loaded already
+    """Return the title, URL and status text of a proposal's project for the proposal page, or None."""
+    state = db.session.get_one(Proposal, proposal_id).state  # Already loaded on the proposal page.
     if state not in ("approved", "urgent", "ratified", "not_ratified"):
         return None
     born = asked_queries.of_proposal(proposal_id)
@@ -266,7 +271,7 @@ ENDED = {
     "closed_with_reservations": N_("项目已结项，但有保留意见；哪里没有解决、花了多少钱，见项目页。"),
     "terminated": N_("项目已经终止；原因和余款去向见项目页。"),
 }
-"""What became of a proposal whose project is over."""
+"""Status texts for a proposal whose project has ended, by project state."""
 
 
 BINDINGS = (

@@ -20,18 +20,18 @@ from micro_projects.kernel.hooks import Event, Hook
 
 @unpacks_until("mended")
 class Defect(NamedTuple):
-    """Something about a project that is not mended: it keeps the retention. Told by the packages it was reported in."""
+    """An unrepaired defect that holds back the retention, supplied by the package where it was reported."""
 
     id: int
-    """Of its subject."""
+    """The id of the defect report's subject row."""
     title: str
     url: str
     since: datetime | None
-    """When it became somebody's turn to mend it, the last time; None while it is nothing for the contractor to mend."""
+    """When the current repair period began; None while the contractor is not responsible for it."""
     mended: bool = False
-    """The contractor says so; whoever reported it has not answered yet."""
+    """The contractor reports it repaired, but the reporter has not confirmed yet."""
     reported_at: datetime | None = None
-    """The first time, however often it was reopened."""
+    """When it was first reported, regardless of reopening."""
 
 
 @Hook

@@ -1,4 +1,4 @@
-"""What the clock does for projects: monthly progress, overdue steps. It accepts and pays nothing."""
+"""Scheduled jobs for projects, such as monthly progress and overdue notices. None accepts work or pays."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ from micro_projects.web.formatting import ZONE
 
 
 def progress(now: datetime) -> Iterator[Due]:
-    """E2: months that are over for projects under contract."""
+    """Yield a due item for each past month for which a contracted project lacks its progress notice (E2)."""
     for project_id, start, end in clock_queries.to_report(now):
         yield Due(f"{project_id}:{start:%Y-%m}", end)
 
 
 def disclose_progress(due: Due, now: datetime) -> None:
-    """Post one month."""
+    """Post the progress notice (E2) for the project and month identified by `due`."""
     project_id, _, month = due.key.partition(":")
     start = midnight(date.fromisoformat(f"{month}-01"), ZONE)
     project = queries.by_id(int(project_id))
@@ -41,66 +41,69 @@ def disclose_progress(due: Due, now: datetime) -> None:
 
 
 def overdue(now: datetime) -> Iterator[Due]:
-    """Steps whose time ran out."""
+    """Yield a due item for each project task that has become overdue."""
     for wait_id, due_at in clock_queries.overdue(now):
         yield Due(f"{wait_id}:{due_at:%Y-%m-%dT%H:%M}", due_at)
 
 
 def disclose_overdue(due: Due, now: datetime) -> None:
-    """Say one in public, with who holds it."""
+    """Publish that the task identified by `due` is overdue, and who is responsible."""
     wait = db.session.get_one(Wait, int(due.key.partition(":")[0]))
     overdue_actions.disclose_overdue(CLOCK_ACTOR, queries.by_id(wait.project_id), wait, now)
 
 
 def retention(now: datetime) -> Iterator[Due]:
-    """Warranties that are over: firms may ask for what was kept back."""
+    """Yield a due item for each project whose warranty has ended with retention still held."""
     for project_id, until in db.session.execute(clock_queries.select_retention(now.astimezone(ZONE).date())):
         yield Due(str(project_id), midnight(until, ZONE))
 
 
 def tell_retention(due: Due, now: datetime) -> None:
-    """Tell them."""
+    """Notify the contractors of the project identified by `due` that they may request their retention."""
     retention_actions.tell_due(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def unasked_mendings(now: datetime) -> Iterator[Due]:
-    """Mendings whose firm did not ask to be paid in time."""
+    """Yield a due item for each repair order whose payment was not requested in time."""
     for mending_id, at in db.session.execute(clock_queries.select_unasked_mendings(now)):
         yield Due(str(mending_id), at + retention_queries.ASKED_WITHIN)
 
 
 def let_mending_lapse(due: Due, now: datetime) -> None:
-    """Wait for one no longer."""
+    """Let the repair order identified by `due` lapse."""
     mending = db.session.get_one(Mending, int(due.key))
     retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(mending.project_id), mending, now)
 
 
 def suspended_awards(now: datetime) -> Iterator[Due]:
-    """Awards whose firm was suspended after their notice let go."""
+    """Yield a due item for each award that awaits a contract while its contractor is suspended."""
     since = {row[0]: row[1] for row in db.session.execute(clock_queries.select_suspended_awards(now))}
     for award_id, at in since.items():
         yield Due(str(award_id), at)
 
 
 def drop_award(due: Due, now: datetime) -> None:
-    """Let one fall."""
+    """Cancel the award identified by `due` if its contractor is still suspended."""
     project = queries.by_id(db.session.get_one(Award, int(due.key)).project_id)
     award_actions.drop_if_suspended(CLOCK_ACTOR, project, now)
 
 
 def left_running(now: datetime) -> Iterator[Due]:
-    """Terminated projects in which something still runs."""
+    """Yield a due item for each terminated project with an open task, pause or variation."""
     for project_id, since in db.session.execute(clock_queries.select_left_running()):
         yield Due(str(project_id), since)
 
 
 def clear_up(due: Due, now: datetime) -> None:
-    """End it."""
+    """Close whatever is still open in the terminated project identified by `due`."""
     termination_actions.clear_up(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
-    """Keys of invitations that ended with their project, were rolled back, or were opened as the power went."""
+    """Yield a due item for each leftover private key of a quotation invitation.
+
+    Keys are left over after a termination, a rollback or a crash during the opening.
+    """
     if procurement_keys.pairs().empty():
         return
     for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):
@@ -108,7 +111,10 @@ def keys_left(now: datetime) -> Iterator[Due]:
 
 
 def destroy_key(due: Due, now: datetime) -> None:
-    """Overwrite one and remove it; asked again under the lock, for an invitation being made has its key first."""
+    """Overwrite and delete the leftover quotation key identified by `due`.
+
+    It is checked again under the write lock, because a new invitation's key exists before its row.
+    """
     for file in procurement_keys.pairs().left_behind(procurement_queries.running_keys()):
         if file.name == due.key:
             atomic_file.shred(file)

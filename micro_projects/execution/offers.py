@@ -1,4 +1,4 @@
-"""What the reader of a project's page may do now; what is not yet possible says why, in words."""
+"""The action buttons on a project's page for the current user, with reasons for those still blocked."""
 
 from __future__ import annotations
 
@@ -29,52 +29,52 @@ from micro_projects.web.formatting import ZONE, moment
 
 @dataclass(frozen=True, slots=True)
 class Offer:
-    """One act open to the reader, or what still blocks it."""
+    """An action offered to the user: its label, URL and any reasons it is blocked."""
 
     label: str
     url: str
     blocked: tuple[str, ...] = ()
     optional: bool = False
-    """Nobody waits for it: open to the reader should it be needed."""
+    """Whether the action is merely available, with no task waiting for it."""
     apart: bool = False
-    """Refused to whoever has an interest in the project."""
+    """Whether it is withheld from people with a conflict of interest in the project."""
 
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """What the page has read, so that an offer costs no statement of its own."""
+    """Data already loaded for the project page, so that building the actions needs few further queries."""
 
     whole: ProjectPage
     milestones: list[MilestoneLine]
     payments: list[PaymentRequest]
-    """Those that wait for somebody."""
+    """Payment requests that await action."""
     variation: Variation | None
-    """The one being dealt with."""
+    """The open variation, if any."""
     notices: list[Notice]
     claim: bool = False
-    """Whether the reader's firm may ask for money though it is not the contractor now."""
+    """Whether the user's company may request payment although it is not the current contractor."""
     quoted: bool = False
-    """Whether the reader's firm has a sealed quotation."""
+    """Whether the user's company has submitted a quotation."""
     objected: frozenset[int] = frozenset()
-    """Notices with an open objection."""
+    """Ids of notices with an open objection."""
     tied: frozenset[int] = frozenset()
-    """Payments to a replaced or a mending firm that the reader is tied to."""
+    """Ids of payments to a replaced or repairing company with which the user has a conflict of interest."""
 
     def gate(self, kind: str, now: datetime, running: str) -> tuple[str, ...]:
-        """What blocks the step behind a notice: that it is `running`, or an objection."""
+        """Return why the step after a notice is blocked: the message `running`, an open objection, or nothing."""
         if not self.released(kind, now):
             return (running,)
         held = any(one.kind == kind and one.id in self.objected for one in self.notices)
         return (_("还有异议没有了结。"),) if held else ()
 
     def released(self, kind: str, now: datetime) -> bool:
-        """Whether the newest notice of a kind is past its period."""
+        """Return whether the period of the latest notice of this kind has ended."""
         newest = next((n for n in reversed(self.notices) if n.kind == kind), None)
         return newest is not None and newest.ends_at is not None and newest.ends_at <= now
 
 
 def offers(seen: Seen, by: Actor | None, now: datetime) -> list[Offer]:
-    """Everything, most pressing first."""
+    """Return the actions open to `by` on a project's page, most pressing first; empty for anonymous visitors."""
     if by is None:
         return []
     project = seen.whole.project
@@ -144,7 +144,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _to_vary(seen: Seen, variation: Variation, by: Actor) -> list[Offer]:
-    """Another officer confirms it; who proposed it can only let it fall."""
+    """Return an officer's action on a variation: confirm it or, as its proposer, only reject it."""
     if variation.proposed_by != by.id:
         blocked = (_("要先由议事会表决。"),) if variation.waits_for_council else ()
         return [Offer(_("确认变更"), _at(seen, "decide_variation"), blocked, apart=True)]
@@ -166,7 +166,7 @@ def _while_ending(seen: Seen) -> tuple[str, ...]:
 
 
 def _to_stop(seen: Seen) -> list[Offer]:
-    """While work is done: a pause, and another firm unless an end is proposed already."""
+    """Return the actions to pause the work and, unless an end is already proposed, to replace the contractor."""
     return [Offer(_("暂停实施"), _at(seen, "suspend"), optional=True, apart=True), *_to_replace(seen)]
 
 
@@ -218,7 +218,7 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _to_quote(seen: Seen, by: Actor, now: datetime) -> list[Offer]:
-    """A suspended firm is not asked, nor an author's or their household's; what it sealed before it may take back."""
+    """Return the action to quote; a suspended or recused bidder may only withdraw an earlier quotation."""
     if seen.whole.stands_aside or firm_queries.own_suspended_until(by.id, now):
         return [Offer(_("撤回这份报价"), _at(seen, "quote"), optional=True)] if seen.quoted else []
     label = _("更换或撤回报价") if seen.quoted else _("提交密封报价")
@@ -234,7 +234,7 @@ def _to_ask_acceptance(seen: Seen) -> Offer:
 
 
 def _not_chosen(seen: Seen, now: datetime) -> list[Offer]:
-    """A firm without this contract: money it is owed, and its word against an award it did not get."""
+    """Return the actions of a company without the contract: claim money owed, or review and object to the award."""
     made = [Offer(_("请款"), _at(seen, "request_payment"))] if seen.claim else []
     if seen.quoted and seen.whole.award and not seen.released("E1", now):
         made.append(Offer(_("查看中选结果和全部报价，可以提异议"), _at(seen, "procurement"), optional=True))
@@ -260,7 +260,7 @@ def _supervisor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _to_open(seen: Seen, now: datetime) -> Offer | None:
-    """Quotations that nobody has opened yet."""
+    """Return the action to open the quotations, or None if no invitation is waiting to be opened."""
     invitation = seen.whole.procurement
     if invitation is None or invitation.opened_at is not None:
         return None
@@ -269,7 +269,7 @@ def _to_open(seen: Seen, now: datetime) -> Offer | None:
 
 
 def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
-    """Payments said to have come back, for whoever neither paid them nor said so."""
+    """Return the actions to confirm payment reversals in which `by` has had no part."""
     if not can("project.confirm_reversal") or "admin" in by.roles:
         return []
     return [
@@ -285,7 +285,7 @@ def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
 
 
 def _payments(seen: Seen, by: Actor, state: str) -> list[PaymentRequest]:
-    """Those in a state that somebody may carry on; an administrator none."""
+    """Return the payment requests in `state` that `by` may process; none for administrators."""
     return [
         one
         for one in seen.payments
@@ -328,7 +328,7 @@ def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _ending(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
-    """Worker, officer and chair may all propose that the project ends early."""
+    """Return the action to propose termination, for workers, officers and the council moderator."""
     ending = seen.whole.termination
     going_on = ending is None or ending.closed_at is not None
     if going_on and MACHINE.can(seen.whole.project.state, "terminate") and can("project.propose_termination"):

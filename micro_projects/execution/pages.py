@@ -1,7 +1,7 @@
-"""The words and pictures of a project's public page, made from what was read.
+"""Template data for a project's public page.
 
-Whoever comes wants to know: what is it, what does it cost, how far is it, when is it done; then what is late and who
-has to act. Everything longer stands on a page of its own, one step away.
+The page leads with cost, progress and completion date, then what is overdue and who must act. Details are on linked
+pages.
 """
 
 from __future__ import annotations
@@ -34,11 +34,14 @@ from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
 
 FEW = 5
-"""Milestones drawn on the page itself; all of them are on the plan's."""
+"""The number of milestones shown on the project page; the plan page shows all."""
 
 
 def project_page(code: str, now: datetime) -> dict[str, Any]:
-    """All that the page shows: five statements, one more for what somebody may do, and oversight's one."""
+    """Return the template context of a project's page.
+
+    Runs five queries, one for the oversight package and one more for a signed-in user's actions.
+    """
     actor, today = get_actor_or_none(), now.astimezone(ZONE).date()
     whole = page_queries.load_project_page(code, actor.id if actor else 0, brief=True)
     project, contract = whole.project, whole.contract
@@ -96,7 +99,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
 def _tied(
     whole: page_queries.ProjectPage, payments: list[PaymentRequest], person_id: int, now: datetime
 ) -> frozenset[int]:
-    """Those to a replaced or a mending firm that somebody is tied to."""
+    """Return the ids of payments to replaced or repairing companies with which a person has a conflict of interest."""
     running = whole.contract.id if whole.contract and not whole.contract.ended_at else None
     replaced = [one.id for one in payments if one.contract_id != running]
     mending = [one for one in payments if one.mending_id is not None]
@@ -105,7 +108,7 @@ def _tied(
 
 
 def _costing(whole: page_queries.ProjectPage, now: datetime) -> tuple[int, Money] | None:
-    """Days late and what they cost so far, while the work goes on; None when it is in time or was waived."""
+    """Return (days late, penalty so far) for work in progress, or None if no penalty is accruing."""
     contract = whole.contract
     if contract is None or whole.project.state not in ("contracted", "executing"):
         return None
@@ -117,7 +120,7 @@ def _costing(whole: page_queries.ProjectPage, now: datetime) -> tuple[int, Money
 
 
 def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
-    """How much, by whom, how far, until when."""
+    """Return the project's summary sentence: cost, contractor, progress and completion date."""
     project, contract = whole.project, whole.contract
     firm = whole.contractor.name if whole.contractor else ""
     state = _(STATES[project.state])
@@ -160,7 +163,7 @@ def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
 
 
 def _ended(whole: page_queries.ProjectPage, firm: str) -> str:
-    """What a terminated project cost: an advance that is owed back bought nothing."""
+    """Return the summary sentence of a terminated project; advances owed back do not count as spent."""
     if not (whole.contract and firm):
         return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=whole.back))
     owed = _owed_back(whole)
@@ -173,14 +176,14 @@ def _ended(whole: page_queries.ProjectPage, firm: str) -> str:
 
 
 def _owed_back(whole: page_queries.ProjectPage) -> Money:
-    """Advances that no work earned and that are not back yet: of replaced firms, and of the last one."""
+    """Return the total of unearned advances that current and former contractors have yet to repay."""
     ending = whole.termination
     last = ending.reclaim if ending and ending.reclaimed_at is None else None
     return whole.owed + (last or ZERO)
 
 
 def _flow(whole: page_queries.ProjectPage) -> dict[str, Any]:
-    """Whose money, resolved (and added) → contracted → paid; what went back: the sums add up to the fen."""
+    """Return the data for a project's money flow chart: sources, approved, contracted, paid and returned."""
     balances, contracted, others, added = (
         whole.balances,
         whole.contracted_now,
@@ -213,7 +216,7 @@ def _flow(whole: page_queries.ProjectPage) -> dict[str, Any]:
 
 
 def wait_shown(wait: Wait, now: datetime) -> dict[str, Any]:
-    """What is waited for, as people read it."""
+    """Return an open task's translated description, responsible party, deadline and lateness for display."""
     return {
         "what": format_message(_(rules.WAITS[wait.what]), {"title": wait.title}, language()),
         "holder": _(rules.HOLDERS[rules.held_by(wait.what, wait.holder)]),
@@ -223,7 +226,7 @@ def wait_shown(wait: Wait, now: datetime) -> dict[str, Any]:
 
 
 def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
-    """The seven steps of every project, with when each was taken: for the plan's page."""
+    """Return a project's main stages with their dates and status, for the plan page."""
     project, contract, acceptance = whole.project, whole.contract, whole.acceptance
     opened = whole.procurement.opened_at if whole.procurement else None
     accepted = acceptance.confirmed_at if acceptance else None

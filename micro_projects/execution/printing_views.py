@@ -1,4 +1,4 @@
-"""A project on paper: the contract's summary, and the list that is filled in at the acceptance."""
+"""PDF views of a project's contract summary and acceptance checklist."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from micro_projects.web.pdf.documents import Data, Document
 @bp.get("/projects/<code>/contract.pdf")
 @allow("project.read")
 def contract_pdf(code: str) -> Any:
-    """The contract's summary: what, how much, by whom, until when; nobody's private data."""
+    """Return the public contract summary as a PDF, without personal data."""
     return documents.send_pdf(lambda: _contract(page_queries.load_project_page(code)), f"{code}-contract")
 
 
 @bp.get("/projects/<code>/acceptance.pdf")
 @allow("project.read")
 def acceptance_pdf(code: str) -> Any:
-    """The acceptance's check-list, to be filled in on the spot."""
+    """Return the blank acceptance checklist as a PDF, for use on site."""
     return documents.send_pdf(lambda: _acceptance(page_queries.load_project_page(code)), f"{code}-acceptance")
 
 

@@ -1,4 +1,4 @@
-"""The public pages of projects. What people do there stands in the ``*_views.py`` beside."""
+"""Public pages for projects. Views that change a project are in the subpackages."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from micro_projects.web.context import now
 @bp.get("/projects/<code>")
 @allow("project.read")
 def project(code: str) -> Any:
-    """One project: what, how much, how far, by whom, until when."""
+    """Show a project's public page: cost, contractor, progress and available actions."""
     return render_template("execution/project.html", **project_page(code, now()))
 
 
 @bp.get("/projects/<code>/postings")
 @allow("project.read")
 def postings(code: str) -> Any:
-    """Every posting about a project, oldest first."""
+    """List a project's ledger postings, oldest first."""
     whole = page_queries.load_project_page(code)
     return render_template(
         "execution/postings.html",
@@ -44,7 +44,7 @@ def postings(code: str) -> Any:
 @bp.get("/c/<place>/<int:year>/projects")
 @allow("project.read")
 def projects(place: str, year: int) -> Any:
-    """A cycle's projects."""
+    """List a cycle's projects with their progress, paginated."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     rows = page_queries.listed(cycle.id, now(), paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row.id)

@@ -1,4 +1,4 @@
-"""X8: acceptance requested, its list drawn up, confirmed by the officer, handed over and in use (E3)."""
+"""Commands to request and confirm acceptance, record the handover and post notice E3 (X8)."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ SEE_DECISION = N_("见异议的处理决定。")
 
 @dataclass(frozen=True, slots=True)
 class HandOver:
-    """Signed by the maintainer: who keeps it up, who signed when, since when it is in use."""
+    """Handover details: the maintaining organisation, who signed for it and when, and the first day of use."""
 
     maintainer: str
     signed_by: str
@@ -52,7 +52,10 @@ def request_acceptance(
     before_file_id: int | None = None,
     after_file_id: int | None = None,
 ) -> Acceptance:
-    """The contractor says it is done; every milestone is verified by now."""
+    """Request acceptance as the contractor, create the checklist and notify the supervisors.
+
+    Returns the new acceptance. Raises `Refused` if a milestone is unverified or a variation is open.
+    """
     permit(by, "project.request_acceptance", project.place_id, project.path)
     contract = parties.require_contractor(by, project)
     unverified = sum(m.state != "verified" for m in queries.milestones(contract.id))
@@ -106,7 +109,11 @@ def _ask_to_cosign(project: Project, now: datetime) -> None:
 
 
 def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> Acceptance:
-    """The officer confirms what a supervisor co-signed; handed over, in use; on notice (E3)."""
+    """Confirm a co-signed acceptance as the officer, record the handover and post notice E3.
+
+    Returns the acceptance. Raises `Refused` if it is not co-signed, the officer took an earlier step or has a
+    conflict of interest, a variation is open, or the dates are invalid.
+    """
     permit(by, "project.accept", project.place_id, project.path)
     acceptance = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     require(acceptance.cosigned_by is not None, refusals.NOT_COSIGNED)
@@ -116,7 +123,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     parties.require_going_on(project)
     require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
-    # the retention is kept from that day on
+    # The retention period starts on the first day of use, so that date is bounded.
     asked = queries.first_asked(project.id)
     first, today = (at.astimezone(ZONE).date() for at in (asked, now))
     require(first <= hand_over.in_use_on <= today, acceptance_rules.IN_USE_WHEN, asked=asked)
@@ -155,7 +162,11 @@ def _post(
 
 
 def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """An objection to E3 was upheld: posted again; or what it names is mended; or the whole list again."""
+    """Apply an upheld objection to the latest acceptance notice (E3).
+
+    Outcome `fact` posts a corrected notice, `substance` orders rectification of what the objection names, and
+    `procedure` repeats the whole checklist.
+    """
     if not MACHINE.can(project.state, "accept_again") or not is_of_the_last(notice, project):
         return
     last = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
@@ -164,7 +175,7 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         _post(by, project, last, now, notice)
         return
     take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
-    project.in_use_on = None  # `retention_until` stays: it tells that an acceptance fell
+    project.in_use_on = None  # `retention_until` stays set: it shows that an acceptance was overturned.
     for what in ("reply_account", "answer_account", "decide_account"):
         waiting.complete_task(project, what, now)
     photos = (last.before_file_id, last.after_file_id)

@@ -1,4 +1,4 @@
-"""X8: the list is gone through item by item; what fails has its own deadline, is mended and looked at again."""
+"""Commands for the acceptance checklist (X8): pass or fail items, rectify them and reinspect them."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ RECTIFIED = N_("项目%(code)s“%(title)s”不合格的项目已全部整改�
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """What is wrong with an item, shown on a photo; `days` to mend it, the pack's where none are given."""
+    """A fault found in a checklist item, with an optional photo.
+
+    `days` is the working days allowed to rectify it; None uses the cycle rules' `rectify_days`.
+    """
 
     text: str
     file_id: int | None = None
@@ -41,7 +44,7 @@ class Fault:
 
 
 def add_items(acceptance: Acceptance, looks: Sequence[Look], now: datetime) -> list[CheckItem]:
-    """More lines of a list, after those it has."""
+    """Append items to an acceptance's checklist and return the new rows."""
     items = [
         CheckItem(
             acceptance_id=acceptance.id,
@@ -60,7 +63,11 @@ def add_items(acceptance: Acceptance, looks: Sequence[Look], now: datetime) -> l
 
 
 def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime) -> None:
-    """A supervisor drawn for the project looked at items: ``passed`` or ``not_applicable``, by their numbers."""
+    """Record a supervisor's results for checklist items.
+
+    `ticks` maps item numbers to `passed` or `not_applicable`. The acceptance is co-signed once no item is left
+    unchecked or open.
+    """
     acceptance = _supervised(by, project)
     require(ticks, acceptance_rules.NOTHING_TICKED)
     for number, kind in ticks.items():
@@ -72,7 +79,7 @@ def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime) -
 
 
 def fail(by: Actor, project: Project, number: int, fault: Fault, now: datetime) -> None:
-    """A supervisor names what is wrong with an item, the first time or again."""
+    """Fail a checklist item as a supervisor, at inspection or reinspection, and set its rectification deadline."""
     acceptance = _supervised(by, project)
     item = acceptance_queries.item(acceptance.id, number)
     _fail(by, project, item, fault, now)
@@ -82,7 +89,7 @@ def fail(by: Actor, project: Project, number: int, fault: Fault, now: datetime) 
 def pass_again(
     by: Actor, project: Project, number: int, text: str, file_id: int | None, now: datetime
 ) -> None:
-    """A supervisor looked again at what was mended: it is good."""
+    """Pass a rectified checklist item after a supervisor has reinspected it."""
     acceptance = _supervised(by, project)
     item = acceptance_queries.item(acceptance.id, number)
     _turn(by, project, item, "passed", text, file_id, now)
@@ -90,7 +97,10 @@ def pass_again(
 
 
 def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime) -> None:
-    """The officer, too, may find that an item fails; 0: something that is not on the list."""
+    """Fail a checklist item as the officer, clearing any co-signature.
+
+    `number` 0 adds a new item for a problem that is not on the checklist.
+    """
     permit(by, "project.accept", project.place_id, project.path)
     acceptance = _in_hand(project)
     require(by.id != acceptance.requested_by, refusals.OWN_WORK)
@@ -110,7 +120,10 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
 def fault_of_objection(
     by: Actor, project: Project, acceptance: Acceptance, words: str, now: datetime
 ) -> None:
-    """An objection of substance was upheld: what it names is the list. The project is being rectified already."""
+    """Add a failed checklist item for an objection upheld on substance, and publish it.
+
+    The project must already be in the `rectifying` state.
+    """
     items = add_items(acceptance, [Look(acceptance_rules.OBJECTION, pictured=False)], now)
     _fail(by, project, items[0], Fault(words), now)
     _disclose_faults(project, acceptance, items, now)
@@ -119,7 +132,7 @@ def fault_of_objection(
 def mend(
     by: Actor, project: Project, number: int, text: str, file_id: int | None, now: datetime
 ) -> CheckItem:
-    """The contractor shows that a failed item is mended; a supervisor looks at it again."""
+    """Report a failed checklist item as rectified (contractor), ask the supervisors to reinspect and return it."""
     permit(by, "project.mend_item", project.place_id, project.path)
     parties.require_contractor(by, project)
     item = acceptance_queries.item(_in_hand(project).id, number)
@@ -134,13 +147,17 @@ def mend(
 
 
 def _in_hand(project: Project) -> Acceptance:
-    """The acceptance being gone through."""
+    """Return the acceptance in progress; raise `Refused` unless the project is in acceptance or rectification."""
     require(project.state in ("acceptance", "rectifying"), refusals.NOT_RUNNING)
     return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
 
 def _supervised(by: Actor, project: Project) -> Acceptance:
-    """The same, for a supervisor drawn for this very project who had no part in the work."""
+    """Return the acceptance in progress after checking that `by` may inspect it.
+
+    Raises `Refused` unless `by` is one of the project's supervisors, did not request the acceptance, and it is not
+    yet co-signed.
+    """
     permit(by, "project.cosign", project.place_id, project.path)
     parties.require_supervisor(by, project)
     acceptance = _in_hand(project)
@@ -152,7 +169,7 @@ def _supervised(by: Actor, project: Project) -> Acceptance:
 def _turn(
     by: Actor, project: Project, item: CheckItem, kind: str, text: str, file_id: int | None, now: datetime
 ) -> None:
-    """Note one look at an item, or its mending, and how it stands now."""
+    """Record an inspection result or rectification for an item and update the item's state."""
     seen = kind not in ("failed", "answered") or file_id is not None or not item.pictured
     require(seen, acceptance_rules.PHOTO_NEEDED)
     step = {**acceptance_rules.TICKS, "failed": "fail", "answered": "answer"}[kind]
@@ -175,7 +192,10 @@ def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datet
 def _go_on(
     by: Actor, project: Project, acceptance: Acceptance, failed: Sequence[CheckItem], now: datetime
 ) -> None:
-    """Once every item was looked at: back to be mended, or co-signed by whoever looked at the last one."""
+    """Advance the acceptance once every item has been inspected.
+
+    If items are open, the project goes to rectification; otherwise `by` co-signs the acceptance.
+    """
     items = queries.check_items(acceptance.id)
     stands = acceptance_rules.stands([item.state for item in items])
     if stands == "looking":

@@ -1,4 +1,4 @@
-"""Forms of acceptance: the list's ticks, what is wrong, how it was mended, what residents say. Shape only."""
+"""Forms for the acceptance checklist, faults, rectification and residents' feedback."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l
 
 
 def ticks(items: Sequence[CheckItem]) -> Any:
-    """A form with one choice for each item nobody looked at yet; what is left open is looked at later."""
+    """Build a form with an optional result field (pass, not applicable, fail) for each given checklist item."""
     fields: dict[str, Any] = {}
     for one in items:
         choices = [SelectChoice(key, word) for key, word in TICKS.items() if rules.may_say(one.text, key)]
@@ -39,17 +39,17 @@ def ticks(items: Sequence[CheckItem]) -> Any:
 
 
 def ticked(form: Any) -> dict[int, str]:
-    """What was chosen, by the items' numbers."""
+    """Return the results selected in the checklist form, keyed by item number."""
     return {int(f.name.removeprefix("item")): f.data for f in form if f.name.startswith("item") and f.data}
 
 
 def said_to_fail(item: CheckItem) -> bool:
-    """Whether the list that was sent calls an item not good, though it may have no field for it any more."""
+    """Return whether the submitted form marks the item as failed, even if the form no longer has its field."""
     return request.form.get(f"item{item.number}") == "failed"
 
 
 def asking_for_photo(form: Any, item: CheckItem) -> Any:
-    """The form, its photo marked as needed where the item is one that can be seen."""
+    """Return the form, with the photo fields marked as required if the item needs a photo."""
     if item.pictured:
         form.photo.flags.required = form.alt.flags.required = True
     return form
@@ -64,7 +64,7 @@ def _days(label: Any = None) -> IntegerField:
 
 
 class RejectForm(Form):
-    """What is wrong, by the officer: of which item."""
+    """The officer's form for failing a selected checklist item."""
 
     number = SelectField(_l("哪一项"), [require_choice()], coerce=int)
     text = TextAreaField(
@@ -76,13 +76,13 @@ class RejectForm(Form):
 
 
 class FaultForm(RejectForm):
-    """What is wrong with an item, by a supervisor who looks at it."""
+    """A supervisor's form for describing the fault in one checklist item."""
 
     number = None
 
 
 class MendForm(Form):
-    """How it was mended."""
+    """The contractor's form for reporting how an item was rectified."""
 
     text = TextAreaField(
         _l("整改情况"), [required(), at_most(500), reject_personal_numbers], description=_l("会公开。")
@@ -92,7 +92,7 @@ class MendForm(Form):
 
 
 class AgainForm(Form):
-    """A second look."""
+    """A supervisor's form for the result of reinspecting a rectified item."""
 
     passed = RadioField(
         _l("复验结果"),
@@ -108,7 +108,7 @@ class AgainForm(Form):
 
 
 class ImpressionForm(Form):
-    """How it works in use."""
+    """A resident's feedback on the finished work in use."""
 
     text = TextAreaField(
         _l("使用情况"),
@@ -127,7 +127,7 @@ class ImpressionForm(Form):
 
 
 class AnswerForm(Form):
-    """An answer to a fault somebody named."""
+    """A staff reply to feedback that reports a fault."""
 
     text = TextAreaField(
         _l("答复"),

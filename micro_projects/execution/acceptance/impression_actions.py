@@ -1,4 +1,7 @@
-"""X8: what residents say of the finished work in use, answered where they name a fault. It decides nothing."""
+"""Commands for residents' feedback (impressions) on finished work, and staff replies (X8).
+
+Feedback does not decide the acceptance.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,11 @@ def say_impression(
     *,
     entry: RollEntry | None = None,
 ) -> Impression:
-    """Anybody on the roll says how it works in use; a worker may enter it for a resident."""
+    """Record and return a resident's feedback on the finished work.
+
+    A community worker may enter it on behalf of the resident in `entry`. If `fault` is set, staff get a task to
+    reply.
+    """
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
     words = clean_contribution(words, rules.LONGEST_IMPRESSION)
@@ -55,7 +62,10 @@ def say_impression(
 
 
 def answer_impression(by: Actor, project: Project, said: Impression, words: str, now: datetime) -> None:
-    """A worker or the officer answers a fault somebody named."""
+    """Reply to a resident's feedback as a worker or officer, and notify its author.
+
+    Raises `Refused` if it already has a reply or `by` wrote it.
+    """
     permit(by, "project.answer_impression", project.place_id, project.path)
     require(by.id != said.author_id, rules.OWN_IMPRESSION)
     require(not queries.answered(said.id), rules.ANSWERED)

@@ -1,4 +1,4 @@
-"""X8: a resident says how the finished work is in use; the community answers where a fault is named."""
+"""Views for residents' feedback on finished work and staff replies (X8)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_create
 @bp.post("/projects/<code>/impressions")
 @allow("project.say_impression")
 def say_impression(code: str) -> Any:
-    """Said."""
+    """Handle the submission of a resident's feedback on the finished work."""
     project, form = queries.project(code), ImpressionForm()
 
     def do(at: datetime) -> None:
@@ -48,7 +48,7 @@ def say_impression(code: str) -> Any:
 @bp.route("/projects/<code>/impressions/<token>/answer", methods=["GET", "POST"])
 @allow("project.answer_impression")
 def answer_impression(code: str, token: str) -> Any:
-    """What the community does about a fault somebody named."""
+    """Show and handle the form for replying to feedback that reports a fault."""
     project, form = queries.project(code), AnswerForm()
     said = acceptance_queries.impression(project.id, token)
     hidden = conduct.load_moderation_status({"impression": [said.id]})["impression", said.id].hidden

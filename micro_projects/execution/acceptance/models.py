@@ -1,4 +1,4 @@
-"""Acceptance with its check-list and every look at it, and what residents say of the finished work (X8)."""
+"""Models for acceptances, checklist items, their history and residents' feedback (X8)."""
 
 from datetime import date, datetime
 
@@ -14,7 +14,7 @@ from micro_projects.extensions import Base
 
 
 class Acceptance(Base):
-    """One acceptance (验收): requested, co-signed by a supervisor, confirmed by the officer, handed over."""
+    """One acceptance (验收): requested by the contractor, co-signed by a supervisor and confirmed by the officer."""
 
     __tablename__ = "acceptance"
     __table_args__ = (
@@ -32,33 +32,33 @@ class Acceptance(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     number: Mapped[int]
     because: Mapped[str]
-    """Which upheld objection made it necessary again; empty for the first."""
+    """Outcome of the upheld objection that caused this repeat acceptance; empty for the first."""
     text: Mapped[str]
     requested_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     requested_at: Mapped[datetime]
     before_file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     after_file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     failed_at: Mapped[datetime | None]
-    """When an item was first found to fail."""
+    """When the acceptance was first sent back for rectification."""
     cosigned_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     cosigned_at: Mapped[datetime | None]
     confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     confirmed_at: Mapped[datetime | None]
     maintainer: Mapped[str | None]
-    """管养单位: who keeps up what was built."""
+    """The organisation that maintains the finished work (管养单位)."""
     signed_by: Mapped[str | None]
-    """Who signed the hand-over for the maintainer."""
+    """The person who signed the handover for the maintainer."""
     signed_on: Mapped[date | None]
     in_use_on: Mapped[date | None]
 
     @classmethod
     def did_not_pass(cls) -> ColumnElement[bool]:
-        """Something had to be mended: an item of its list, or what an upheld objection named."""
+        """Return a SQL condition for acceptances that needed rectification, after a failed item or an objection."""
         return cls.failed_at.is_not(None) | (cls.because == "substance")
 
 
 class CheckItem(HasState, Base):
-    """One line of an acceptance's check-list (验收项), and how it stands."""
+    """One item of an acceptance checklist (验收项), with its state."""
 
     __tablename__ = "check_item"
     __table_args__ = (UniqueConstraint("acceptance_id", "number"),)
@@ -67,15 +67,15 @@ class CheckItem(HasState, Base):
     acceptance_id: Mapped[int] = mapped_column(ForeignKey("acceptance.id"))
     number: Mapped[int]
     text: Mapped[str]
-    """A message id, or a milestone's title."""
+    """A translatable message id, or a milestone's title."""
     pictured: Mapped[bool]
-    """Whether a photo is asked for when it fails, and when it was mended."""
+    """Whether a photo is required when the item fails and when it is rectified."""
     due_at: Mapped[datetime | None]
-    """Until when the contractor has to mend it, once it failed."""
+    """The contractor's deadline to rectify the item after it failed."""
 
 
 class CheckTurn(Base):
-    """What was once said of an item: looked at by a supervisor or the officer, or mended by the contractor."""
+    """A history entry of a checklist item: an inspection result or the contractor's rectification."""
 
     __tablename__ = "check_turn"
     __table_args__ = (
@@ -104,7 +104,7 @@ class CheckTurn(Base):
 
 
 class Impression(Base):
-    """What a resident says of the finished work in use (使用感受). Never a vote."""
+    """A resident's feedback on the finished work in use (使用感受). It is not a vote."""
 
     __tablename__ = "impression"
     __table_args__ = (CheckConstraint("text <> ''", name="said"),)
@@ -113,14 +113,14 @@ class Impression(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     fault: Mapped[bool]
-    """It names something that does not work, so it must be answered."""
+    """Whether the feedback reports a fault and therefore needs a reply."""
     text: Mapped[str]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]
 
 
 class ImpressionAnswer(Base):
-    """What was answered to a fault somebody named."""
+    """A staff reply to a resident's feedback."""
 
     __tablename__ = "impression_answer"
     __table_args__ = (CheckConstraint("text <> ''", name="said"),)
@@ -137,7 +137,7 @@ for table in ("check_turn", "impression", "impression_answer"):
     append_only(table)
 enforce_transitions("check_item", ITEM)
 add_check_trigger("acceptance_fixed", "acceptance", when="UPDATE", sqlite_if="OLD.confirmed_at IS NOT NULL")
-# X8: nobody signs a list of which an item was not looked at, or is still to be mended.
+# X8: a checklist cannot be co-signed while an item is unchecked or awaits rectification.
 add_check_trigger(
     "acceptance_looked_at",
     "acceptance",
@@ -156,7 +156,7 @@ add_check_trigger(
         "(SELECT 1 FROM acceptance a WHERE a.id = OLD.acceptance_id AND a.confirmed_at IS NOT NULL)"
     ),
 )
-# A fault that can be seen, and its mending, come with a photo.
+# A visible fault and its rectification each require a photo.
 add_check_trigger(
     "check_turn_pictured",
     "check_turn",
@@ -166,7 +166,7 @@ add_check_trigger(
         "AND EXISTS (SELECT 1 FROM check_item i WHERE i.id = NEW.item_id AND i.pictured)"
     ),
 )
-# Invariant 9: whoever asked for the acceptance, or mended an item, never looks at it.
+# Invariant 9: whoever requested the acceptance or rectified an item may not inspect it.
 add_check_trigger(
     "check_turn_apart",
     "check_turn",

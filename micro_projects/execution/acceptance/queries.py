@@ -1,4 +1,4 @@
-"""Reading acceptances: each with its list, every look at each item, and what residents say of the work in use."""
+"""Queries for acceptances, checklist items, their history and residents' feedback."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 class Turn(NamedTuple):
-    """One look at an item, or its mending, with who and the photo."""
+    """A checklist item's history entry with its author's public name and photo."""
 
     turn: CheckTurn
     by: str
@@ -37,19 +37,19 @@ class Turn(NamedTuple):
 
 
 class Line(NamedTuple):
-    """An item with everything that happened to it, oldest first."""
+    """A checklist item with its history, oldest first."""
 
     item: CheckItem
     turns: Sequence[Turn]
 
     @property
     def ever_failed(self) -> bool:
-        """Whether somebody once found it not good."""
+        """Whether the item has ever failed an inspection."""
         return any(t.turn.kind == "failed" for t in self.turns)
 
 
 class Round(NamedTuple):
-    """An acceptance with its list."""
+    """An acceptance with its photos, signers' names and checklist."""
 
     acceptance: Acceptance
     before: File | None
@@ -60,12 +60,12 @@ class Round(NamedTuple):
 
     @property
     def open(self) -> list[Line]:
-        """What is to be mended, or looked at again."""
+        """The checklist items that await rectification or reinspection."""
         return [line for line in self.lines if line.item.state in OPEN]
 
 
 def rounds(project_id: int) -> list[Round]:
-    """Every acceptance of a project, newest first: three statements."""
+    """Return a project's acceptances with their checklists, newest first (three queries)."""
     rows = [(r[0], r[1], r[2], r[3], r[4]) for r in db.session.execute(*_rounds(project_id))]
     lines: dict[int, list[Line]] = {row[0].id: [] for row in rows}
     items = db.session.scalars(*_items(project_id)).all()
@@ -115,7 +115,7 @@ def _turns_of(items: Sequence[int]) -> Executable:
 
 
 def item(acceptance_id: int, number: int) -> CheckItem:
-    """One item of a list; refused (404) when there is none."""
+    """Return a checklist item by number. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_item(acceptance_id, number)), NO_SUCH_PART)
 
 
@@ -125,23 +125,23 @@ def _select_item(acceptance_id: int, number: int) -> Select[CheckItem]:
 
 
 def history(item_id: int) -> Sequence[Turn]:
-    """All that happened to one item, oldest first."""
+    """Return a checklist item's history entries, oldest first."""
     return _turns([item_id]).get(item_id, ())
 
 
 def newest_faults(items: Sequence[int]) -> dict[int, str]:
-    """What was last found wrong with each of some items: one statement."""
+    """Return the latest fault description of each given checklist item, keyed by item id."""
     query = select(CheckTurn.item_id, CheckTurn.text).where(
         CheckTurn.item_id.in_(items), CheckTurn.kind == "failed"
     )
     return {row[0]: row[1] for row in db.session.execute(query.order_by(CheckTurn.id))}
 
 
-# -- what residents say -------------------------------------------------------------------------------------
+# Residents' feedback
 
 
 class Heard(NamedTuple):
-    """An impression with its author's public name, its answer, and how its words stand."""
+    """A resident's feedback with its author's public name, photo, reply and moderation status."""
 
     impression: Impression
     name: str
@@ -151,7 +151,7 @@ class Heard(NamedTuple):
 
 
 def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
-    """What residents said, newest first, before an id (0: from the newest): two statements."""
+    """Return a page of residents' feedback, newest first, with ids below `before` (0 for the first page)."""
     asked = _impressions(project_id, before, limit, paged=bool(before))
     rows = [(r[0], r[1], r[2], r[3]) for r in db.session.execute(*asked)]
     standing = conduct.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
@@ -173,7 +173,7 @@ def _impressions(project_id: int, before: int, limit: int, *, paged: bool) -> Ex
 
 
 def faults_said(project_id: int) -> tuple[int, int]:
-    """How many residents' impressions name a fault, and how many of them are not answered: one statement."""
+    """Return how many feedback entries report a fault, and how many of those have no reply."""
     query = (
         select(func.count(), func.count(ImpressionAnswer.impression_id))
         .select_from(Impression)
@@ -185,31 +185,31 @@ def faults_said(project_id: int) -> tuple[int, int]:
 
 
 def impression(project_id: int, token: str) -> Impression:
-    """The impression of an address; refused (404) when the project has none such."""
+    """Return the project's feedback entry identified by a URL token. Raises `Refused` (404) if there is none."""
     key = conduct.contributed(token)
     row = db.session.get(Impression, key.said_id) if key is not None and key.kind == "impression" else None
     return require_found(row if row is not None and row.project_id == project_id else None, NO_SUCH_PART)
 
 
 def answered(impression_id: int) -> bool:
-    """Whether an impression was answered."""
+    """Return whether a feedback entry has a reply."""
     return db.session.get(ImpressionAnswer, impression_id) is not None
 
 
 def photo_of(impression_id: int) -> File | None:
-    """The photo of one impression (call ``photo_of``)."""
+    """Return the photo attached to a feedback entry, or None (hook implementation)."""
     query = select(File).join(Impression, Impression.file_id == File.id)
     return db.session.scalar(query.where(Impression.id == impression_id))
 
 
 def photo_only_for() -> ColumnElement[int]:
-    """The photo of a hidden impression is its author's alone (call ``file_only_for``)."""
+    """Return a SQL expression that restricts a hidden feedback entry's photo to its author (hook implementation)."""
     beside = (Impression.project_id == File.subject_id, Impression.file_id == File.id)
     return conduct.author_if_hidden("impression", Impression.id, *beside)
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Impressions as conduct speaks of them (call ``said``): one statement."""
+    """Return the author, text and URL of feedback entries for moderation, keyed by id (hook implementation)."""
     query = (
         select(Impression, SubjectRow)
         .join(SubjectRow, SubjectRow.id == Impression.project_id)

@@ -1,4 +1,4 @@
-"""What an acceptance looks at, how each item of its list may stand, and what residents may say of it (X8): pure."""
+"""Pure rules for acceptance (X8): checklist contents, item states and limits on residents' feedback."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.kernel.state_machine import Machine, step
 
 
 class Look(NamedTuple):
-    """One line of the list. `pictured`: what is wrong with it can be photographed, so a photo is asked for."""
+    """The definition of a checklist item. `pictured` means that a fault in it requires a photo."""
 
     text: str
     pictured: bool = True
@@ -21,11 +21,11 @@ EVERY = (
     Look(N_("没有安全隐患，可以正常使用")),
     Look(N_("老人、孩子和坐轮椅的人也能用")),
 )
-"""What every acceptance looks at, after the milestones themselves."""
+"""Items on every checklist, after the milestones."""
 AS_VOTED = N_("做成的和居民表决通过的内容一致")
-"""The first of them as earlier lists keep it; here for its translation."""
+"""The wording of the first common item in older checklists; listed here so that it is still translated."""
 ALWAYS = (EVERY[0].text, AS_VOTED)
-"""What applies to any project: no list is co-signed on which nothing was found good."""
+"""Items that cannot be marked not applicable, so a co-signed checklist has at least one passed item."""
 CLEARED = Look(N_("现场已清理，没有遗留的材料和垃圾"))
 PAPERS = Look(N_("使用说明、保修卡等资料已移交"), pictured=False)
 OF_KIND = {
@@ -37,13 +37,13 @@ OF_KIND = {
     "goods": (Look(N_("数量、规格和合同一致")), Look(N_("每一件都试过，能用")), CLEARED, PAPERS),
     "works": (Look(N_("装得牢固，没有松动、毛边和积水")), CLEARED, PAPERS),
 }
-"""What else is looked at, by the kind of project."""
+"""Additional checklist items by project kind."""
 OBJECTION = N_("异议成立的事项")
 BESIDES = N_("清单以外发现的事项")
 
 
 def listed(kind: str, milestones: Sequence[str]) -> list[Look]:
-    """The whole list: the contract's milestones by title, then what every acceptance and this kind looks at."""
+    """Return a project's full checklist: its milestone titles, the common items and those for its kind."""
     pictured = kind != "service"
     return [*(Look(title, pictured) for title in milestones), *EVERY, *OF_KIND[kind]]
 
@@ -54,7 +54,7 @@ ITEM = Machine(
         step("waiting", "pass", "passed", "supervisor", "X8"),
         step("waiting", "skip", "not_applicable", "supervisor", "X8"),
         step("waiting", "fail", "failed", "supervisor officer district panel", "X8"),
-        # somebody found what a supervisor let pass
+        # A fault may be found in an item that has already passed.
         step("passed", "fail", "failed", "supervisor officer", "X8"),
         step("not_applicable", "fail", "failed", "supervisor officer", "X8"),
         step("failed", "answer", "answered", "contractor", "X8"),
@@ -79,25 +79,28 @@ ITEM_TONES = {
 }
 assert ITEM.states == set(ITEM_STATES) == set(ITEM_TONES)
 OPEN = ("failed", "answered")
-"""States in which an item keeps the project from being accepted."""
+"""Item states that block acceptance."""
 TICKS = {"passed": "pass", "not_applicable": "skip"}
-"""What a supervisor may say of an item in one tick, and the step that is."""
+"""Results a supervisor can record without details, mapped to their transitions."""
 TURNS = {
     "passed": N_("合格"),
     "not_applicable": N_("不适用"),
     "failed": N_("不合格"),
     "answered": N_("承接单位整改"),
 }
-"""What can happen to an item, as its history tells it."""
+"""Labels for the kinds of entry in an item's history."""
 
 
 def may_say(text: str, kind: str) -> bool:
-    """Whether a supervisor may find that of the item with these words."""
+    """Return whether result `kind` is allowed for the item with this text; some items always apply."""
     return kind != "not_applicable" or text not in ALWAYS
 
 
 def stands(states: Collection[str]) -> str:
-    """Of a list: ``looking`` while an item was not looked at, ``open`` while one is to be mended, else ``good``."""
+    """Return a checklist's overall status from its items' states.
+
+    `looking` if an item is unchecked, `open` if one awaits rectification or reinspection, otherwise `good`.
+    """
     if "waiting" in states:
         return "looking"
     return "open" if set(states) & set(OPEN) else "good"
@@ -105,7 +108,7 @@ def stands(states: Collection[str]) -> str:
 
 LONGEST_IMPRESSION, LONGEST_ANSWER = 200, 500
 HEARD = ("acceptance", "rectifying", "accepted")
-"""States in which residents say how it works in use: asked for until the notice of the acceptance is over."""
+"""Project states in which feedback is accepted: from the acceptance request until its notice period ends."""
 
 SIGNED_WHEN = Refusal(
     "wrong_dates", N_("签收日期晚于启用日期。"), N_("先签收，再启用；请照移交单核对这两个日期。"), 422

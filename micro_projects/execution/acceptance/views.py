@@ -1,4 +1,4 @@
-"""X8: acceptance requested, gone through, mended, confirmed; its public page."""
+"""Views to request, inspect, rectify and confirm an acceptance, and its public page (X8)."""
 
 from __future__ import annotations
 
@@ -45,12 +45,12 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @bp.get("/projects/<code>/acceptance")
 @allow("project.read")
 def acceptance(code: str) -> Any:
-    """Every item looked at, what failed and how it was mended, what residents say of it in use."""
+    """Show a project's public acceptance page: checklists, rectifications and residents' feedback."""
     return acceptance_page(code, ImpressionForm())
 
 
 def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = None) -> str:
-    """The same, with what was typed and why it was refused."""
+    """Render the acceptance page with the given feedback form and the error messages in `extra`."""
     whole, by = page_queries.load_project_page(code), get_actor_or_none()
     project = whole.project
     rounds = acceptance_queries.rounds(project.id)
@@ -79,7 +79,7 @@ def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = N
 @bp.route("/projects/<code>/acceptance/request", methods=["GET", "POST"])
 @allow("project.request_acceptance")
 def request_acceptance(code: str) -> Any:
-    """It is done."""
+    """Show and handle the contractor's form for requesting acceptance."""
     project, form = queries.project(code), RequestAcceptance()
 
     def do(at: Any) -> None:
@@ -109,7 +109,10 @@ def _newest(project: Project) -> Acceptance:
 @bp.route("/projects/<code>/acceptance/cosign", methods=["GET", "POST"])
 @allow("project.cosign")
 def cosign(code: str) -> Any:
-    """A supervisor's list: what is good is ticked at once, what is not is told one by one, with a photo."""
+    """Show and handle the supervisor's checklist form.
+
+    Passed items are saved together; a failed item redirects to its own form for the description and photo.
+    """
     project = queries.project(code)
     newest = _newest(project)
     items = queries.check_items(newest.id)
@@ -147,7 +150,7 @@ def cosign(code: str) -> Any:
 @bp.route("/projects/<code>/acceptance/items/<int:number>/fail", methods=["GET", "POST"])
 @allow("project.cosign")
 def fail_item(code: str, number: int) -> Any:
-    """What is wrong with one item."""
+    """Show and handle the supervisor's form for failing one checklist item."""
     project = queries.project(code)
     item = acceptance_queries.item(_newest(project).id, number)
     form = asking_for_photo(FaultForm(), item)
@@ -173,7 +176,7 @@ def _fault(project: Project, form: Any, at: Any) -> Fault:
 @bp.route("/projects/<code>/acceptance/items/<int:number>/again", methods=["GET", "POST"])
 @allow("project.cosign")
 def look_again(code: str, number: int) -> Any:
-    """A second look at what was mended."""
+    """Show and handle the supervisor's form for reinspecting a rectified item."""
     project, form = queries.project(code), AgainForm()
     item = acceptance_queries.item(_newest(project).id, number)
     turns = acceptance_queries.history(item.id)
@@ -206,7 +209,7 @@ def look_again(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/acceptance/items/<int:number>/mend", methods=["GET", "POST"])
 @allow("project.mend_item")
 def mend_item(code: str, number: int) -> Any:
-    """The contractor shows it mended."""
+    """Show and handle the contractor's form for reporting an item as rectified."""
     project = queries.project(code)
     parties.require_contractor(get_actor(), project)
     item = acceptance_queries.item(_newest(project).id, number)
@@ -235,7 +238,7 @@ def mend_item(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/acceptance/accept", methods=["GET", "POST"])
 @allow("project.accept")
 def accept(code: str) -> Any:
-    """The officer confirms, the maintainer has signed."""
+    """Show and handle the officer's form for confirming acceptance and recording the handover."""
     project = queries.project(code)
     today = now().astimezone(ZONE).date()
     form = Accept(
@@ -266,7 +269,7 @@ def accept(code: str) -> Any:
 @bp.route("/projects/<code>/acceptance/reject", methods=["GET", "POST"])
 @allow("project.accept")
 def reject(code: str) -> Any:
-    """The officer finds that something fails."""
+    """Show and handle the officer's form for failing an item and ordering rectification."""
     project, form = queries.project(code), RejectForm()
     items = queries.check_items(_newest(project).id)
     form.number.choices = [SelectChoice(one.number, _(one.text)) for one in items]

@@ -1,4 +1,4 @@
-"""Finance says under which codes the treasury keeps a grant or a payment."""
+"""Commands with which finance staff assign budget codes to grants and payments."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ from micro_projects.web.access import permit
 
 
 def classify_grant(by: Actor, cycle: Cycle, top_up: TopUp | None, codes: Codes, now: datetime) -> None:
-    """Of the money that came in; payments that have no codes of their own take the year's."""
+    """Assign budget codes to a cycle's grant, or to `top_up` if given.
+
+    Payments without codes of their own use those of the cycle's grant.
+    """
     permit(by, "project.classify", cycle.place_id, cycle.path)
     _keep(by, cycle.id, codes, now, top_up_id=top_up.id if top_up else None)
     journal.write_audit_entry(
@@ -29,7 +32,7 @@ def classify_grant(by: Actor, cycle: Cycle, top_up: TopUp | None, codes: Codes, 
 def classify_payment(
     by: Actor, project: Project, request: PaymentRequest, codes: Codes, now: datetime
 ) -> None:
-    """Of one payment, before it is released or when the books are put right afterwards."""
+    """Assign budget codes to one payment, before its release or as a later correction."""
     permit(by, "project.classify", project.place_id, project.path)
     assert project.cycle_id is not None
     _keep(by, project.cycle_id, codes, now, payment_id=request.id)
@@ -37,7 +40,10 @@ def classify_payment(
 
 
 def keep_shown(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """Whoever releases a payment saw its codes: from then on they are its own, whatever the grant gets later."""
+    """Store a payment's inherited budget codes as its own when it is released.
+
+    The person releasing it saw these codes, so later changes to the grant's codes must not affect it.
+    """
     shown = queries.of_payment(project, request)
     if shown is not None and shown.source != "own":
         assert project.cycle_id is not None

@@ -1,4 +1,4 @@
-"""The form of budget codes: shape only."""
+"""The form for entering budget codes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class Classify(Form):
-    """The codes, as the treasury approved them."""
+    """The budget codes of a grant or payment, as approved by the treasury."""
 
     item = StringField(
         _l("预算项目"), [required(), at_most(80)], description=_l("照预算批复填写项目的名称或者编码。")
@@ -29,7 +29,7 @@ class Classify(Form):
     )
 
     def codes(self) -> Codes:
-        """What was typed; refused where it cannot be a code."""
+        """Return the entered budget codes, normalised. Raises `Refused` (422) if one is malformed."""
         return rules.typed(
             *(one.data or "" for one in (self.item, self.functional, self.economic, self.department))
         )

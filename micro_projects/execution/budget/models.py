@@ -1,4 +1,4 @@
-"""The budget codes (预算科目) of grants and payments: the newest row of each counts, the earlier ones stay."""
+"""The append-only table of budget codes (预算科目); the newest row for a grant or payment applies."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class BudgetCode(Base):
-    """Under which codes the treasury keeps a year's grant, a further grant, or a payment."""
+    """The budget codes of a cycle's grant, a top-up or a payment."""
 
     __tablename__ = "budget_code"
     __table_args__ = (
@@ -22,17 +22,17 @@ class BudgetCode(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
-    """Whose money it is; alone it means the year's own grant."""
+    """The cycle that owns the money. Without a top-up or payment, the row applies to the cycle's grant."""
     top_up_id: Mapped[int | None] = mapped_column(ForeignKey("top_up.id"))
     payment_id: Mapped[int | None] = mapped_column(ForeignKey("payment_request.id"))
     item: Mapped[str]
-    """预算项目: its code, its name, or both."""
+    """The budget item (预算项目): its code, its name or both."""
     functional: Mapped[str]
-    """支出功能分类, such as ``2120399``."""
+    """Functional class (支出功能分类), such as `2120399`."""
     economic: Mapped[str]
-    """政府预算支出经济分类, such as ``50502``."""
+    """Government economic class (政府预算支出经济分类), such as `50502`."""
     department: Mapped[str]
-    """部门预算支出经济分类, such as ``30299``; empty where the treasury does not ask for it."""
+    """Departmental economic class (部门预算支出经济分类), such as `30299`; empty if not required."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
 

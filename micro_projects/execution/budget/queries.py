@@ -1,4 +1,4 @@
-"""Reading budget codes: what a grant has, what a payment has or would get."""
+"""Queries for the budget codes of grants and payments, including inherited ones."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ OF_YEAR = and_(BudgetCode.top_up_id.is_(None), BudgetCode.payment_id.is_(None))
 
 
 def codes(row: BudgetCode) -> Codes:
-    """A row's codes alone."""
+    """Convert a `BudgetCode` row to a `Codes` value."""
     return Codes(row.item, row.functional, row.economic, row.department)
 
 
 def of_grant(cycle_id: int, top_up_id: int | None = None) -> Codes | None:
-    """The codes of a year's own grant, or of a further one."""
+    """Return the current budget codes of a cycle's grant or of the given top-up, or None."""
     which = OF_YEAR if top_up_id is None else BudgetCode.top_up_id == top_up_id
     query = select(BudgetCode).where(BudgetCode.cycle_id == cycle_id, which)
     row = db.session.scalar(query.order_by(BudgetCode.id.desc()).limit(1))
@@ -36,7 +36,10 @@ def of_grant(cycle_id: int, top_up_id: int | None = None) -> Codes | None:
 
 
 def suggested(cycle: Cycle) -> Codes | None:
-    """What a grant without codes most likely has: those of the community's last one, else of a neighbour's."""
+    """Return budget codes to prefill for a cycle's grant, or None.
+
+    Prefers the latest codes in this cycle, then in this community, then in a neighbouring community.
+    """
     around = cycle.path.rstrip("/").rpartition("/")[0] + "/"
     query = (
         select(BudgetCode)
@@ -50,15 +53,19 @@ def suggested(cycle: Cycle) -> Codes | None:
 
 
 class OfPayment(NamedTuple):
-    """A payment's codes, and where they are from."""
+    """A payment's budget codes and their source."""
 
     codes: Codes
     source: str
-    """``own``; ``alike``: of the last payment for the same kind of work; ``grant``."""
+    """`own`, `alike` (from the latest payment for the same kind of project) or `grant`."""
 
 
 def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
-    """What finance said for it; else what it gets when it is released, and after that the grant's: one statement."""
+    """Return the budget codes that apply to a payment and their source, or None.
+
+    Uses the payment's own codes, else (until it is released) those of the latest payment for the same kind of
+    project, else the grant's.
+    """
     row = db.session.execute(
         *_select_of_payment(
             project.cycle_id, project.kind, request.id, released=request.released_at is not None
@@ -89,7 +96,10 @@ def _select_of_payment(
 
 
 def of_payments(payments: Collection[int], cycles: Collection[int]) -> dict[int | None, dict[int, Codes]]:
-    """The codes that payments have, and those of their years' grants under None; each the newest: one statement."""
+    """Return the current budget codes of payments and grants as `{payment id: {cycle id: codes}}`.
+
+    The codes of the cycles' grants are under the key None.
+    """
     newest = (
         select(func.max(BudgetCode.id))
         .where(
@@ -108,18 +118,21 @@ def of_payments(payments: Collection[int], cycles: Collection[int]) -> dict[int 
 
 
 class Grant(NamedTuple):
-    """Money that came into a community's pool, and its codes."""
+    """A grant or top-up to a community's budget, with its budget codes."""
 
     cycle: str
     number: int | None
-    """A further grant's; None: the year's own."""
+    """The top-up's number; None for the cycle's original grant."""
     document: str
     amount: Money
     codes: Codes | None
 
 
 def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
-    """What came in for the running years of a place and below it, and for some others: three statements."""
+    """Return the grants and top-ups, with budget codes, of cycles at or below the area `path`.
+
+    Covers open cycles and those in `cycles`. Runs three queries.
+    """
     running = or_(Cycle.state == "open", Cycle.id.in_(cycles))
     here = (SubjectRow.path.startswith(path, autoescape=True), running)
     years = (

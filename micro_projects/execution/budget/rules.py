@@ -1,6 +1,7 @@
-"""How the treasury classes what is spent: pure. The codes themselves change every year, so only their form is known.
+"""Pure validation of budget codes. The codes change every year, so only their format is checked.
 
-功能分类 says what for (``2120399``), 经济分类 on what: the government's (``50502``) and the department's (``30299``).
+The functional class (`2120399`) gives the purpose of the spending. The government (`50502`) and departmental
+(`30299`) economic classes give its nature.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ NOT_CODED = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Codes:
-    """Under what the treasury keeps a grant or a payment."""
+    """The budget item and classes under which the treasury books a grant or payment."""
 
     item: str
     functional: str
@@ -50,7 +51,7 @@ class Codes:
 
 
 def typed(item: str, functional: str, economic: str, department: str) -> Codes:
-    """What somebody typed, as it is kept; refused where it cannot be a code."""
+    """Normalise and validate entered budget codes. Raises `Refused` (422) if one is missing or malformed."""
     codes = Codes(item.strip(), *(_digits(one) for one in (functional, economic, department)))
     require(codes.item, NO_ITEM)
     require(re.fullmatch(r"2[0-9]{6}", codes.functional), FUNCTIONAL)

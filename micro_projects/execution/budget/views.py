@@ -1,4 +1,4 @@
-"""Where finance types the codes of a grant or a payment."""
+"""Views in which finance staff enter budget codes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.route("/c/<place>/<int:year>/money/top-ups/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
 def classify_grant(place: str, year: int, number: int | None = None) -> Any:
-    """The codes of a year's grant, or of a further one."""
+    """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
     top_up = top_ups.one(cycle.id, number) if number else None
@@ -55,7 +55,7 @@ def classify_grant(place: str, year: int, number: int | None = None) -> Any:
 @bp.route("/projects/<code>/payments/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
 def classify_payment(code: str, number: int) -> Any:
-    """The codes of one payment."""
+    """Show and handle the budget code form for one payment."""
     project = projects.project(code)
     request = projects.payment(project.id, number)
     known = queries.of_payment(project, request)

@@ -1,4 +1,4 @@
-"""X4: the contract, its milestones and its payment plan."""
+"""Commands to record a contract with its milestones and payment plan (X4)."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ SIGNED = N_(
 
 
 def award_stands(project: Project, now: datetime) -> None:
-    """E1 let go: the contract is awaited, anew where an earlier release went on waiting through a correction."""
+    """Open the task to sign the contract and notify the winner, once the award notice (E1) takes effect.
+
+    Any existing task is replaced, because earlier releases left it open while a notice was corrected.
+    """
     days = pack_of(project).contract_days
     waiting.complete_task(project, "contract", now)
     waiting.open_task(project, "contract", "officer", now, due=places.due_after(now, days))
@@ -49,7 +52,10 @@ def award_stands(project: Project, now: datetime) -> None:
 
 
 def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], now: datetime) -> Contract:
-    """Sign: at most what was awarded, milestones that make one whole, a plan within the contract."""
+    """Record and return the signed contract, create its milestones and commit its amount in the ledger.
+
+    Raises `Refused` if notice E1 has not taken effect, the contractor is suspended or the terms are invalid.
+    """
     permit(by, "project.contract", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
@@ -91,12 +97,12 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
 
 
 def require_may_sign(award: Award, now: datetime) -> None:
-    """Refuse a firm that was suspended since it was chosen; the clock lets its award fall."""
+    """Raise `Refused` if the winning contractor has since been suspended; a scheduled job cancels such awards."""
     require(firm_queries.suspended_until(award.contractor_id, now) is None, refusals.SUSPENDED_SINCE)
 
 
 def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[Part]) -> None:
-    """Refuse a contract that could not be entered: above the award or the project's money, or not adding up."""
+    """Raise `Refused` unless the amount is positive, within the award and committed funds, and the plan is valid."""
     require(terms.amount > Money(0), NOTHING_TO_MOVE)
     limit = min(awarded, ledger.balance(project.id, "committed"))
     require(terms.amount <= limit, refusals.OVER_APPROVED, amount=terms.amount, limit=limit)
@@ -104,7 +110,7 @@ def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequenc
 
 
 def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
-    """Refuse a plan that does not add up."""
+    """Raise `Refused` if the milestone weights, dates, advance or payments do not fit the contract terms."""
     pack = pack_of(project)
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))

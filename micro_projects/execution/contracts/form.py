@@ -1,4 +1,4 @@
-"""The contract's form: its milestones are rows; empty rows are left out."""
+"""The contract form, with one row per milestone. Empty rows are ignored."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.web.forms import Form, MoneyField, at_most, required
 
 ROWS = 12
-"""As many milestones as there is room for."""
+"""The number of milestone rows in the form."""
 
 
 class MilestoneRow(Form):
-    """One milestone."""
+    """The subform for one milestone."""
 
     class Meta(Form.Meta):
-        """A part of a form brings no token of its own."""
+        """Subforms have no CSRF token of their own."""
 
         csrf = False
 
@@ -36,14 +36,14 @@ class MilestoneRow(Form):
     due_on = DateField(_l("完成日期"), [Optional()])
 
     def is_empty(self) -> bool:
-        """Whether nothing was filled in."""
+        """Return whether every field of the row is blank."""
         return not any(
             (self.title.data, self.evidence.data, self.weight.data, self.amount.data, self.due_on.data)
         )
 
 
 def _typed(part: Part) -> dict[str, Any]:
-    """As people read it in their own language: it is theirs to change."""
+    """Return a milestone's initial form data, with its title and evidence in the user's language."""
     return {**_values(part), "title": _(part.title), "evidence": _(part.evidence)}
 
 
@@ -52,7 +52,7 @@ def _values(of: Part | Terms) -> dict[str, Any]:
 
 
 class ContractForm(Form):
-    """What was signed."""
+    """The terms and milestones of a signed contract."""
 
     number = StringField(_l("合同编号"), [required(), at_most(60)])
     amount = MoneyField(_l("合同金额"), [required()])
@@ -63,7 +63,7 @@ class ContractForm(Form):
     milestones = FieldList(FormField(MilestoneRow, label=_l("节点")), label=_l("节点"))
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """A row is filled in whole or not at all."""
+        """Validate the form, requiring a title, weight and date in every non-empty milestone row."""
         whole: bool = super().validate(extra_validators)
         for row in self.milestones:
             if row.form.is_empty():
@@ -76,24 +76,24 @@ class ContractForm(Form):
         return whole
 
     def with_room(self) -> ContractForm:
-        """With empty rows, for milestones more."""
+        """Pad the form with empty milestone rows up to `ROWS` and return it."""
         while len(self.milestones.entries) < ROWS:
             self.milestones.append_entry()
         return self
 
     def open_rows(self) -> int:
-        """Rows to show at once: up to the last one filled in, and one more."""
+        """Return how many milestone rows to show initially: up to the last filled one, plus one."""
         filled = [n for n, row in enumerate(self.milestones, 1) if not row.form.is_empty()]
         return max(filled, default=0) + 1
 
     @classmethod
     def drafted(cls, terms: Terms, parts: Sequence[Part]) -> ContractForm:
-        """Filled in with a contract to begin from; what was sent goes before it."""
+        """Build a form prefilled with a draft contract; submitted data takes precedence."""
         form: ContractForm = cls(data={**_values(terms), "milestones": [_typed(part) for part in parts]})
         return form
 
     def terms(self) -> Terms:
-        """The contract's own figures."""
+        """Return the entered contract number, amounts and dates."""
         return Terms(
             self.number.data,
             self.amount.data or ZERO,
@@ -104,7 +104,7 @@ class ContractForm(Form):
         )
 
     def parts(self) -> list[Part]:
-        """The rows filled in."""
+        """Return the milestones entered in the non-empty rows."""
         return [
             Part(r.title.data, r.evidence.data or "", r.weight.data, r.amount.data or ZERO, r.due_on.data)
             for r in (row.form for row in self.milestones)

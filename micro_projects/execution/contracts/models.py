@@ -1,4 +1,4 @@
-"""Contracts and their variations."""
+"""Models for contracts and variations."""
 
 from datetime import date, datetime
 
@@ -14,7 +14,7 @@ from micro_projects.kernel.money import Money
 
 
 class Contract(Base):
-    """A signed contract (合同); the one in force has not ended."""
+    """A signed contract (合同). The one in force has no `ended_at`."""
 
     __tablename__ = "contract"
     __table_args__ = (
@@ -38,17 +38,17 @@ class Contract(Base):
     amount: Mapped[Money]
     advance: Mapped[Money]
     retention: Mapped[int]
-    """Basis points kept from each payment."""
+    """The share retained from each payment, in basis points."""
     penalty: Mapped[int]
-    """For each day after the last day of the works: basis points of the amount (逾期违约金)."""
+    """The daily penalty for late completion (逾期违约金), in basis points of the amount."""
     penalty_most: Mapped[int]
-    """The most that all days together may cost, in basis points of the amount."""
+    """The cap on the total penalty, in basis points of the amount."""
     signed_on: Mapped[date]
     starts_on: Mapped[date]
     ends_on: Mapped[date]
-    """When the work is due now."""
+    """The current completion date, including extensions."""
     planned_on: Mapped[date | None] = mapped_column(default=None)
-    """When it was due as signed; none while that stands."""
+    """The completion date as signed; None if it has not changed."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     ended_at: Mapped[datetime | None]
@@ -56,7 +56,7 @@ class Contract(Base):
 
 
 class Variation(HasState, Base):
-    """A change of price, scope or time (变更)."""
+    """A variation (变更): a change to a project's price, scope or schedule."""
 
     __tablename__ = "variation"
     __table_args__ = (
@@ -75,23 +75,23 @@ class Variation(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
-    """None: before there is a contract, since nobody can do it for the money (X3)."""
+    """None for a variation before the contract, when no bidder can do the work within budget (X3)."""
     milestone_id: Mapped[int | None] = mapped_column(ForeignKey("milestone.id"))
-    """Where the money belongs."""
+    """The milestone whose payment changes."""
     number: Mapped[int]
     amount: Mapped[Money]
-    """More (or, below zero, less) than contracted."""
+    """The change in price; negative for a reduction."""
     days: Mapped[int]
     scope: Mapped[bool]
-    """Whether what is built changes."""
+    """Whether the scope of the work changes."""
     council: Mapped[bool]
-    """Whether the council has to resolve it."""
+    """Whether the council must approve it."""
     reason: Mapped[str] = mapped_column()
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime] = mapped_column()
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_reason: Mapped[str | None]
-    """The officer's words; of one that lapsed, a key of `machine.LAPSES`."""
+    """The officer's reason or, for a lapsed variation, a key of `machine.LAPSES`."""
     effective_at: Mapped[datetime | None]
     reason_told: Mapped[str] = column_property(
         telling.redact_column(
@@ -101,7 +101,10 @@ class Variation(HasState, Base):
 
     @property
     def waits_for_council(self) -> bool:
-        """The council first: its motion names only the project, so no other variation may take this place meanwhile."""
+        """Whether the variation still awaits the council's decision.
+
+        The motion names only the project, so no other variation may replace this one in the meantime.
+        """
         return self.council and self.state == "proposed"
 
 
@@ -117,7 +120,7 @@ add_check_trigger(
         "OR COALESCE(NEW.planned_on, NEW.ends_on) <> COALESCE(OLD.planned_on, OLD.ends_on)"
     ),
 )
-# X4: a contract costs no more than was awarded.
+# X4: a contract may not exceed the awarded amount.
 add_check_trigger(
     "contract_awarded",
     "contract",
@@ -138,7 +141,7 @@ add_check_trigger(
         "OR NEW.milestone_id <> OLD.milestone_id"
     ),
 )
-# X6: what passes the threshold never takes effect without the council and E6.
+# X6: a variation over the threshold cannot take effect without the council and notice E6.
 add_check_trigger(
     "variation_council",
     "variation",

@@ -1,4 +1,4 @@
-"""X5: work stands still with a public reason and an expected end; the days it stood are added to every date."""
+"""Commands to pause and resume work (X5). Resuming extends unfinished deadlines by the days paused."""
 
 from __future__ import annotations
 
@@ -24,9 +24,12 @@ RESUMED = N_(
 
 
 def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime) -> Pause:
-    """The officer stops the work. While it stands still, nothing is asked of the contractor."""
+    """Pause the work as the officer, publish the reason and expected end date, and return the pause.
+
+    The contractor's tasks are on hold until the work resumes.
+    """
     permit(by, "project.suspend", project.place_id, project.path)
-    parties.require_no_conflict_of_interest(by, project)  # the days it stands still are the firm's
+    parties.require_no_conflict_of_interest(by, project)  # A pause extends the contractor's deadlines.
     require(reason.strip(), refusals.REASON_NEEDED)
     require(until > now.astimezone(ZONE).date(), refusals.RESUMES_TOO_SOON)
     made = Pause(
@@ -50,12 +53,12 @@ def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime
 
 
 def end_with_contract(by: Actor, project: Project, reason: str, now: datetime) -> None:
-    """The firm that stood still is replaced: nothing is due later, for the next contract has dates of its own."""
+    """Close any open pause when the contractor is replaced; the next contract has its own dates."""
     close(project, by.id, reason, now)
 
 
 def close(project: Project, person_id: int, reason: str, at: datetime) -> None:
-    """A pause ends, if there is one, though the work does not go on."""
+    """Close the project's open pause, if any, without resuming work or extending deadlines."""
     made = queries.pause(project.id)
     if made is not None:
         made.resumed_at, made.resumed_by, made.resumed_reason, made.days = at, person_id, reason, 0
@@ -63,7 +66,7 @@ def close(project: Project, person_id: int, reason: str, at: datetime) -> None:
 
 
 def resume(by: Actor, project: Project, reason: str, now: datetime) -> None:
-    """The officer lets the work go on; what is not done yet is due as many days later as it stood still."""
+    """Resume paused work as the officer and extend unfinished deadlines by the number of days paused."""
     permit(by, "project.resume", project.place_id, project.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     made = require_found(queries.pause(project.id), refusals.NOT_RUNNING)

@@ -1,4 +1,4 @@
-"""Suspensions of a project: why, until when it was expected, when work went on (X5)."""
+"""The model for pauses of work, with their reasons and expected and actual ends (X5)."""
 
 from datetime import date, datetime
 
@@ -12,7 +12,7 @@ from micro_projects.extensions import Base
 
 
 class Pause(Base):
-    """One stop of the work (暂停); the one that lasts has not been resumed."""
+    """A pause of a project's work (暂停). The current one has no `resumed_at`."""
 
     __tablename__ = "project_pause"
     __table_args__ = (
@@ -33,12 +33,12 @@ class Pause(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     until_on: Mapped[date]
-    """The day on which work is expected to go on; after it, the suspension is overdue."""
+    """The expected resumption date; after it, the pause is overdue."""
     resumed_at: Mapped[datetime | None] = mapped_column()
     resumed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     resumed_reason: Mapped[str | None] = mapped_column()
     days: Mapped[int | None]
-    """By how many days everything not done yet is due later."""
+    """The number of days by which unfinished deadlines were extended."""
     reason_told: Mapped[str] = column_property(
         telling.redact_column(reason, "project", project_id, "project.suspend", "facts", at=at)
     )
@@ -63,7 +63,7 @@ add_check_trigger(
         "OR NEW.at <> OLD.at OR NEW.until_on <> OLD.until_on"
     ),
 )
-# X5: a project stands still only with its reason and its expected end, and goes on only when that is closed.
+# X5: a project can be suspended only with an open pause row, and resumed only after that row is closed.
 _LASTS = "EXISTS (SELECT 1 FROM project_pause s WHERE s.project_id = NEW.id AND s.resumed_at IS NULL)"
 add_check_trigger(
     "project_suspended_because",

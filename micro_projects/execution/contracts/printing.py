@@ -1,4 +1,4 @@
-"""The contract's text on paper, before it is signed: the usual clauses with what was typed in the form."""
+"""The printable draft contract: standard clauses combined with the values from the contract form."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def text(
     pack: Pack,
     now: datetime,
 ) -> Document:
-    """A contract to sign: parties, what was resolved, milestones and payments, clauses."""
+    """Build the printable draft contract: parties, approved scope, milestones, payments and clauses."""
     columns = [
         (_("节点"), "text"),
         (_("要看什么"), "text"),
@@ -63,7 +63,7 @@ def text(
 
 
 def _kept(pack: Pack) -> str:
-    """The warranty runs from the day of first use, which may lie before that of the acceptance."""
+    """Return the retention and warranty clause. The warranty starts at first use, which may precede acceptance."""
     if not pack.retention:
         return str(_("不留质保金；质保期自启用之日起%(months)d个月。", months=pack.retention_months))
     return str(

@@ -1,4 +1,4 @@
-"""What a contract is drawn up from: the award, what the firm quoted, what the residents resolved; and varied by."""
+"""Queries for drafting contracts and checking variations."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.proposals.proposal.models import ProposalVersion
 
 
 class Basis(NamedTuple):
-    """All that stands beside the contract while it is written."""
+    """The inputs for drafting a contract: award, winning quotation, contractor and approved proposal text."""
 
     award: Award
     quotation: Quotation
@@ -28,7 +28,7 @@ class Basis(NamedTuple):
 
 
 def basis(project: Project) -> Basis | None:
-    """Of the award in force; None without one."""
+    """Return the inputs for drafting the project's contract, or None if there is no current award."""
     query = (
         select(Award, Quotation, Contractor)
         .join(Quotation, Quotation.id == Award.quotation_id)
@@ -42,13 +42,13 @@ def basis(project: Project) -> Basis | None:
 
 
 def office(project: Project) -> str:
-    """The sub-district that signs for the community."""
+    """Return the name of the sub-district that signs contracts for the project's community."""
     community = select(Place.parent_id).where(Place.id == project.place_id).scalar_subquery()
     return db.session.scalars(select(Place.name).where(Place.id == community)).one()
 
 
 def on_notice_elsewhere(project: Project) -> Money:
-    """What variations on notice will take from the variation reserve for other projects of the cycle."""
+    """Return how much of the variation reserve other projects' variations on public notice will use."""
     query = select(func.sum(Variation.amount)).join(SubjectRow, SubjectRow.id == Variation.project_id)
     others = (SubjectRow.cycle_id == project.cycle_id, Variation.project_id != project.id)
     return (

@@ -1,4 +1,4 @@
-"""A contract to begin from, by what is bought: milestones, weights, evidence, dates, payments. Pure; all may change."""
+"""Default contract terms and milestones for each kind of project. Pure; the officer may edit all of them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.kernel.refusal import N_
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """What is signed."""
+    """A contract's number, amounts and dates."""
 
     number: str
     amount: Money
@@ -25,7 +25,7 @@ class Terms:
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One milestone of a contract: `weight` in percent, `amount` what is paid for it."""
+    """A planned milestone of a contract; `weight` is in percent and `amount` is its payment."""
 
     title: str
     evidence: str
@@ -35,7 +35,7 @@ class Part:
 
 
 class Step(NamedTuple):
-    """A usual milestone: its weight, and after how much of the time it is done, both in percent."""
+    """A default milestone; `weight` is its share of the work and `by` its share of the duration, in percent."""
 
     title: str
     evidence: str
@@ -44,7 +44,7 @@ class Step(NamedTuple):
 
 
 class Template(NamedTuple):
-    """What is usual for a kind: how much is paid in advance, in percent, and which milestones there are."""
+    """The default advance (in percent) and milestones for a kind of project."""
 
     advance: int
     steps: Sequence[Step]
@@ -80,7 +80,10 @@ TEMPLATES: Mapping[str, Template] = {
 def drafted(
     kind: str, number: str, amount: Money, days: int, today: date, most_advance: Money
 ) -> tuple[Terms, list[Part]]:
-    """The usual contract over an amount and so many days, begun tomorrow; payments in whole yuan add up to it."""
+    """Return default terms and milestones for a contract that starts tomorrow and lasts `days`.
+
+    Payments are rounded down to whole yuan; the last one takes the remainder, so they total `amount`.
+    """
     template = TEMPLATES[kind]
     advance = min(_whole(amount, template.advance), most_advance)
     starts = today + timedelta(days=1)
@@ -95,5 +98,5 @@ def drafted(
 
 
 def _whole(of: Money, percent: int) -> Money:
-    """A share in whole yuan, rounded down."""
+    """Return `percent` of an amount, rounded down to whole yuan."""
     return Money(of.fen * percent // 10_000 * 100) if percent else ZERO

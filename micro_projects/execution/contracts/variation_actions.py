@@ -1,4 +1,7 @@
-"""X6: a change of price, time or scope; past the threshold by the council, E6 and the variation reserve."""
+"""Commands for variations of price, schedule or scope (X6).
+
+Those over the threshold need the council's approval and notice E6. Increases come from the variation reserve.
+"""
 
 from __future__ import annotations
 
@@ -58,11 +61,15 @@ def propose_variation(
     reason: str,
     now: datetime,
 ) -> Variation:
-    """Contractor, worker or officer proposes; whether the council must resolve it is computed."""
+    """Propose and return a variation, as the contractor, a worker or the officer.
+
+    The cycle rules determine whether the council must approve it. Raises `Refused` if another variation is open,
+    nothing changes or a limit is exceeded.
+    """
     permit(by, "project.propose_variation", project.place_id, project.path)
     require(project.state in VARIABLE, refusals.NOT_RUNNING)
     if by.holds(frozenset({"worker", "officer"}), project.path):
-        # whoever is late pays for it: the firm alone takes days from itself
+        # Lateness is penalised, so only the contractor may shorten its own schedule.
         require(days >= 0, refusals.SOONER_BY_FIRM)
     else:
         parties.require_contractor(by, project)
@@ -98,7 +105,7 @@ def propose_variation(
 
 
 def put_forward(by: Actor, project: Project, variation: Variation, now: datetime) -> Variation:
-    """A variation was proposed: it waits for whoever decides on it first."""
+    """Store and publish a proposed variation, open a task for the council or officer, and return it."""
     db.session.add(variation)
     db.session.flush()
     number, fen = variation.number, variation.amount.fen
@@ -113,12 +120,12 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
 def require_within(
     project: Project, milestone: Milestone | None, amount: Money, *, noticed: bool = False
 ) -> None:
-    """Refuse what passes cap or reserve, adds to verified work, or takes away what is paid or requested.
+    """Raise `Refused` if a price change exceeds the cap or reserve, adds to verified work or cuts requested money.
 
-    Without a milestone it is before the contract (`procurement.rescope_actions`), when nothing is taken away.
-    What is `noticed` has the reserve before all that is not.
+    `milestone` is None for a variation before the contract, which is never a reduction. A variation that is already
+    on public notice (`noticed`) has first claim on the reserve.
     """
-    if milestone is not None and amount > ZERO:  # it would be paid without anybody having seen it
+    if milestone is not None and amount > ZERO:  # The increase would be paid without any inspection.
         require(milestone.state != "verified", refusals.VERIFIED_ALREADY, milestone=milestone.title)
     if amount > ZERO:
         total = project.approved + ledger.total(project.id, "supplement") + amount
@@ -133,7 +140,7 @@ def require_within(
 
 
 def obstacle(project: Project, variation: Variation) -> Refused | None:
-    """What keeps an open variation from taking effect as things stand now."""
+    """Return the error that currently prevents an open variation from taking effect, or None."""
     try:
         require(project.state != "terminated", refusals.TERMINATED)
         require_within(
@@ -167,7 +174,7 @@ def _facts(variation: Variation) -> dict[str, object]:
 
 
 def variation_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion on the open variation was declared; of a project terminated meanwhile it changes nothing."""
+    """Apply the council's decision on the open variation; do nothing if the project has been terminated."""
     if project.state == "terminated":
         return
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
@@ -180,7 +187,10 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
 
 
 def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
-    """The officer confirms: a small one takes effect, a moved one goes on notice (E6)."""
+    """Confirm the open variation as the officer.
+
+    A minor one takes effect at once; one approved by the council goes on public notice (E6).
+    """
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     require(by.id != variation.proposed_by, refusals.OWN_WORK)
@@ -221,7 +231,7 @@ def _require_decided(project: Project, variation: Variation) -> None:
 
 
 def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) -> None:
-    """The officer does not confirm, with a reason."""
+    """Reject the open variation as the officer and publish the reason."""
     permit(by, "project.decide_variation", project.place_id, project.path)
     variation = require_found(queries.open_variation(project.id), refusals.NO_VARIATION)
     parties.require_no_conflict_of_interest(by, project)
@@ -234,7 +244,10 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
 
 
 def variation_stands(project: Project, by: Actor, now: datetime) -> None:
-    """E6 let go: the variation takes effect; where it cannot any more, it lapses. Frozen money only makes it wait."""
+    """Put the open variation into effect after notice E6 ends, or let it lapse if that is no longer possible.
+
+    A freeze on the funds only delays it.
+    """
     variation = queries.open_variation(project.id)
     if variation is None or variation.state != "noticed":
         return
@@ -249,7 +262,7 @@ def variation_stands(project: Project, by: Actor, now: datetime) -> None:
 
 
 def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """An objection to E6 was upheld: a wrong fact is posted again, else the variation is void."""
+    """Apply an upheld objection to notice E6: outcome `fact` posts a correction, any other voids the variation."""
     variation = queries.open_variation(project.id)
     if variation is None or variation.state != "noticed" or not is_of_the_last(notice, project):
         return
@@ -261,7 +274,10 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
 
 
 def lapse(by: Actor, project: Project, variation: Variation, why: str, now: datetime) -> None:
-    """It ends in public with the reason, a key of `LAPSES`; whoever proposed, confirmed or works by it is told."""
+    """End a variation that can no longer take effect, publish why and notify the parties.
+
+    `why` is a key of `LAPSES`.
+    """
     variation.decided_reason = why
     apply_transition(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
     known = {"title": project.title, "number": variation.number, "why": build_message(LAPSES[why])}
@@ -280,7 +296,7 @@ def _ended(project: Project, variation: Variation, now: datetime) -> None:
 
 
 def _tell(project: Project, variation: Variation, letter: str, now: datetime) -> None:
-    """Whoever proposed it, and the firm that works by it, hear what became of it."""
+    """Notify the variation's proposer and the contractor of its outcome, using the message id `letter`."""
     words = build_message(letter, title=project.title, number=variation.number)
     inbox.send_notification(
         parties.with_firm(project, variation.proposed_by), words, f"{url(project)}/plan", now
@@ -303,7 +319,7 @@ def _take_effect(by: Actor, project: Project, variation: Variation, now: datetim
 
 
 def _rescope(project: Project, variation: Variation, now: datetime) -> None:
-    """Before a contract: what was quoted for other content is void, and firms are invited as for the first time."""
+    """Void the current invitation to quote if a pre-contract variation changed the scope."""
     invitation = award_queries.procurement(project.id)
     if variation.scope and invitation is not None and invitation.void_at is None:
         invitation.void_at, invitation.void_why = now, "rescoped"

@@ -1,4 +1,4 @@
-"""X4, X5: the contract, beginning, stopping and going on."""
+"""Views to record a contract and to start, pause and resume work (X4, X5)."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ from micro_projects.web.forms import between
 from micro_projects.web.pdf import documents
 
 FARTHEST = timedelta(days=5 * 366)
-"""A contract's day beyond that is a wrong year, by which no work would ever be late."""
+"""The furthest contract date allowed; a later one is a mistyped year under which work would never be late."""
 
 
 @bp.route("/projects/<code>/contract", methods=["GET", "POST"])
 @allow("project.contract")
 def contract(code: str) -> Any:
-    """Enter what was signed, beginning from what is usual for its kind."""
+    """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
     basis, pack = contract_queries.basis(project), pack_of(project)
     form = _form(project, basis)
@@ -69,7 +69,7 @@ def _form(project: Project, basis: Basis | None) -> ContractForm:
 @bp.post("/projects/<code>/contract/text")
 @allow("project.contract")
 def contract_text(code: str) -> Any:
-    """What was typed as a contract on paper, to be signed; nothing is kept."""
+    """Return the submitted contract form as a draft PDF for signing; nothing is stored."""
     project = queries.project(code)
     require(may(get_actor(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
     parties.require_no_conflict_of_interest(get_actor(), project)
@@ -92,7 +92,7 @@ def contract_text(code: str) -> Any:
 @bp.route("/projects/<code>/start", methods=["GET", "POST"])
 @allow("project.start")
 def start(code: str) -> Any:
-    """Work begins."""
+    """Show and handle the form for recording that work has started."""
     project, form = queries.project(code), Confirm()
     return handle_project_form(
         project,
@@ -109,7 +109,7 @@ def start(code: str) -> Any:
 @bp.route("/projects/<code>/suspend", methods=["GET", "POST"])
 @allow("project.suspend")
 def suspend(code: str) -> Any:
-    """Stop the work."""
+    """Show and handle the form for pausing the work."""
     project, form = queries.project(code), Suspend()
     return handle_project_form(
         project,
@@ -128,7 +128,7 @@ def suspend(code: str) -> Any:
 @bp.route("/projects/<code>/resume", methods=["GET", "POST"])
 @allow("project.resume")
 def resume(code: str) -> Any:
-    """Go on."""
+    """Show and handle the form for resuming paused work."""
     project, form = queries.project(code), Reason()
     return handle_project_form(
         project,

@@ -1,4 +1,4 @@
-"""Invariants 8 and 9 of acceptance and of the final account, on the data."""
+"""Integrity checks of acceptances and final accounts against invariants 8 and 9."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ LEDGER, PEOPLE = "8 ledger", "9 three people"
 
 
 def lists() -> Iterator[Finding]:
-    """What was signed was good item by item, and nobody looked at what they had mended themselves."""
+    """Yield findings for acceptances co-signed with open items, and items passed by the person who did the work."""
     query = select(SubjectRow.code, Acceptance.number).join(
         SubjectRow, SubjectRow.id == Acceptance.project_id
     )
@@ -46,7 +46,7 @@ def lists() -> Iterator[Finding]:
 
 
 def penalties() -> Iterator[Finding]:
-    """The penalty of a final account is what was posted, and within the contract."""
+    """Yield findings for late penalties that differ from the ledger or exceed the contract's cap."""
     taken = (
         select(func.sum(Posting.amount))
         .where(Posting.subject_id == Settlement.project_id, Posting.act == "penalty")

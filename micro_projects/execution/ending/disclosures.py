@@ -1,4 +1,4 @@
-"""What acceptance, settlement, an early end and the warranty put in the public log."""
+"""The kinds of public log entry for acceptance, settlement, termination and warranty."""
 
 from __future__ import annotations
 

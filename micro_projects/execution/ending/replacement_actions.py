@@ -1,4 +1,4 @@
-"""X3: another firm takes over the rest: an officer proposes it, the firm is heard, finance decides."""
+"""Commands to replace a contractor (X3): an officer proposes, the contractor responds and finance decides."""
 
 from __future__ import annotations
 
@@ -42,7 +42,10 @@ REPLACED = N_("项目%(code)s“%(title)s”更换承接单位，原合同终止
 
 
 def propose_replacement(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
-    """An officer says why, and whose fault it is; the firm has its say before finance decides."""
+    """Propose replacing the contractor, stating the reason and who is at fault, and return the proposal.
+
+    The contractor is invited to respond before finance decides.
+    """
     permit(by, "project.propose_replacement", project.place_id, project.path)
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)
@@ -55,7 +58,10 @@ def propose_replacement(by: Actor, project: Project, reason: str, fault: str, no
 
 
 def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
-    """What is proposed, once the firm was heard or had its time; refused to whoever has a part in it."""
+    """Return the pending replacement proposal after checking that `by` may decide it now.
+
+    Raises `Refused` if `by` proposed it or has a conflict of interest, or the contractor still has time to respond.
+    """
     permit(by, "project.replace", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)
     made = queries.termination(project.id)
@@ -67,7 +73,7 @@ def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
 
 
 def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
-    """Finance does not agree: the contract goes on."""
+    """Reject a proposed contractor replacement as finance staff; the contract continues."""
     made = _to_decide(by, project, now)
     require(reason.strip(), refusals.REASON_NEEDED)
     made.carried, made.carried_at, made.closed_at = False, now, now
@@ -82,9 +88,10 @@ def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
 
 
 def replace(by: Actor, project: Project, now: datetime) -> None:
-    """Finance agrees: what is verified stays owed to each firm, the rest of the money is the next one's.
+    """Approve a proposed contractor replacement as finance staff, ending the contract.
 
-    By the firm's own fault, it is suspended by rule (E7).
+    Verified work stays owed to its contractor; the remaining money is available for the next one. A contractor at
+    fault is put up for suspension (notice E7).
     """
     made = _to_decide(by, project, now)
     contract = parties.contract_in_force(project)
@@ -106,7 +113,7 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
         [firm], build_message(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True
     )
     advance_actions.ask_back(project, contract, now)
-    all_asked(project, contract, now)  # of an advance that came back it asks again only for what it earned
+    all_asked(project, contract, now)  # Of a reversed advance, only the earned part may be requested again.
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
     award = award_queries.award(project.id)
     assert award is not None

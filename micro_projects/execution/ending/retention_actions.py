@@ -1,4 +1,4 @@
-"""X11: what the contractor does not mend in time another firm mends, paid from the retention; the rest is released."""
+"""Commands for the warranty (X11): repairs by another company paid from the retention, and its release."""
 
 from __future__ import annotations
 
@@ -80,7 +80,11 @@ ORDERED_ALREADY = Refusal(
 def order_mending(
     by: Actor, project: Project, defect_id: int, firm: Contractor, amount: Money, reason: str, now: datetime
 ) -> Mending:
-    """The officer has a defect mended by another firm; it asks to be paid like any other, by three people."""
+    """Order another company to repair an overdue defect, paid from the retention, and return the order.
+
+    Payment follows the usual three-person process. The original contractor is put up for suspension. Raises
+    `Refused` if it still has time, the company is ineligible or the retention is insufficient.
+    """
     permit(by, "project.order_mending", project.place_id, project.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(amount > ZERO, NOTHING_TO_MOVE)
@@ -142,7 +146,7 @@ def order_mending(
 
 
 def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: datetime) -> None:
-    """The other firm did not ask to be paid in time: nothing is set apart for it any more, and nobody waits for it."""
+    """Let a repair order lapse because payment was not requested in time: close its task and notify the company."""
     permit(by, "project.lapse_mending", project.place_id, project.path)
     if not waiting.is_open(project, "mend", mending.id):
         return
@@ -155,7 +159,7 @@ def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: dateti
 
 
 def tell_due(by: Actor, project: Project, now: datetime) -> None:
-    """The warranty is over: each firm is told what was kept back from it, and that it may ask for it."""
+    """Notify each contractor that the warranty has ended and how much retention it may request."""
     permit(by, "project.tell_retention", project.place_id, project.path)
     journal.write_audit_entry(by, "project.tell_retention", project.ref, now)
     for contract in queries.contracts(project.id):

@@ -1,4 +1,4 @@
-"""The warranty: what is open about a finished project, until when the contractor may mend it, who does instead."""
+"""Queries for the warranty: open defects, repair deadlines, repair orders and the retention left."""
 
 from __future__ import annotations
 
@@ -24,18 +24,18 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 
 ASKED_WITHIN = timedelta(days=90)
-"""So long after it was decided a firm that mends in the contractor's place may ask to be paid."""
+"""How long after a repair order the repairing company may request payment."""
 
 
 class Open(NamedTuple):
-    """A defect, and until when the contractor may mend it before somebody else does."""
+    """An open defect and the contractor's deadline to repair it before another company may be engaged."""
 
     defect: Defect
     mend_until: datetime | None
 
 
 def defects(project: Project, days: int) -> list[Open]:
-    """What is open about a project, oldest first; `days` the contractor has to mend one."""
+    """Return a project's open defects, oldest first; `days` is the working days allowed for each repair."""
     told: list[Defect] = [
         one for some in project_hooks.collect_project_defects.emit(project.id) for one in some
     ]
@@ -48,7 +48,7 @@ def defects(project: Project, days: int) -> list[Open]:
 
 
 def mendings(project_id: int) -> Sequence[tuple[Mending, Contractor]]:
-    """What other firms mend, and who: one statement."""
+    """Return a project's repair orders, each with the company that carries it out."""
     return [(r[0], r[1]) for r in db.session.execute(*_select_mendings(project_id))]
 
 
@@ -63,7 +63,10 @@ def _select_mendings(project_id: int) -> Select[Mending, Contractor]:
 
 
 def other_firms(project_id: int) -> Sequence[Contractor]:
-    """Firms that have a contract elsewhere, so that they and their account are known, and never had this one."""
+    """Return the contractors eligible for a repair order: those with a contract elsewhere but none here.
+
+    An existing contract means that the company and its bank account are known.
+    """
     own = select(Contract.contractor_id).where(Contract.project_id == project_id)
     others = select(Contract.contractor_id).where(Contract.project_id != project_id)
     query = select(Contractor).where(Contractor.id.not_in(own), Contractor.id.in_(others))
@@ -71,15 +74,15 @@ def other_firms(project_id: int) -> Sequence[Contractor]:
 
 
 def of_firm(project_id: int, contractor_id: int) -> Sequence[Mending]:
-    """What a firm mends in a project in the contractor's place."""
+    """Return the repair orders given to one company in a project."""
     query = select(Mending).where(Mending.project_id == project_id, Mending.contractor_id == contractor_id)
     return db.session.scalars(query.order_by(Mending.id)).all()
 
 
 def kept(contract_id: int, but: int = 0) -> Money:
-    """What is still kept back from one contract and not asked for; `but` leaves out the request being looked at.
+    """Return the retention still held under one contract, less what was requested back or paid for repairs.
 
-    Another firm's contract in the same project is another firm's money.
+    `but` is the id of a payment request to leave out. Other contracts of the project do not count.
     """
     request = PaymentRequest
     sums = (
@@ -93,32 +96,35 @@ def kept(contract_id: int, but: int = 0) -> Money:
 
 
 def left(contract: Contract, now: datetime, but: int = 0) -> Money:
-    """The same less what is set apart for mending, which is the business of the contract in force."""
+    """Return the retention a contractor can still request, ignoring the payment request with id `but`.
+
+    Money reserved for repair orders is deducted only from the contract in force.
+    """
     apart = ZERO if contract.ended_at else promised(contract.project_id, now)
     return kept(contract.id, but) - apart
 
 
 def promised(project_id: int, now: datetime) -> Money:
-    """What of the retention is set apart for other firms: what they asked for, and what they may still ask for."""
+    """Return the retention reserved for repair orders: pending requests plus what may still be requested."""
     return Money.sum(one.waiting + one.to_ask for one in standings(project_id, now).values())
 
 
 class Standing(NamedTuple):
-    """Where the money of one mending stands."""
+    """The payment status of one repair order: still requestable, pending and paid."""
 
     to_ask: Money
     waiting: Money
-    """Asked for, and neither paid nor sent back yet."""
+    """Requested, but not yet paid or returned."""
     paid: Money
 
     @property
     def lapsed(self) -> bool:
-        """Its firm lost the place: it has nothing and gets nothing, and the defect can go to another."""
+        """Whether the order has lapsed with nothing paid or payable, so the defect can be reassigned."""
         return not (self.to_ask or self.waiting or self.paid)
 
 
 def standings(project_id: int, now: datetime) -> dict[int, Standing]:
-    """Of a project's mendings, by their ids: one statement."""
+    """Return the payment status of each of a project's repair orders, keyed by order id."""
     query = select(Mending, PaymentRequest).outerjoin(PaymentRequest, PaymentRequest.mending_id == Mending.id)
     requests: dict[Mending, list[PaymentRequest]] = {}
     for row, request in db.session.execute(query.where(Mending.project_id == project_id)):
@@ -127,9 +133,10 @@ def standings(project_id: int, now: datetime) -> dict[int, Standing]:
 
 
 def _standing(row: Mending, requests: Sequence[PaymentRequest], now: datetime) -> Standing:
-    """What is not asked for within `ASKED_WITHIN` lapses, so that nothing is kept for ever.
+    """Compute a repair order's payment status from its payment requests.
 
-    What was asked for in time and came back afterwards may be asked for again, for as long once more.
+    Money not requested within `ASKED_WITHIN` lapses. A timely request that is voided later may be resubmitted
+    within another such period.
     """
     until = row.at + ASKED_WITHIN
     live = Money.sum(one.amount for one in requests if one.state not in VOID_PAYMENTS)
@@ -145,6 +152,6 @@ def _standing(row: Mending, requests: Sequence[PaymentRequest], now: datetime) -
 
 
 def given(project_id: int, now: datetime) -> set[int]:
-    """The defects that another firm has, and did not lose."""
+    """Return the ids of the project's defects that have a repair order which has not lapsed."""
     stands = standings(project_id, now)
     return {row.defect_id for row, _firm in mendings(project_id) if not stands[row.id].lapsed}

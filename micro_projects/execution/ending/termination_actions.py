@@ -1,4 +1,4 @@
-"""A project ends before its end: proposed with whose fault it is, the firm heard, moved by the council, confirmed."""
+"""Commands to terminate a project early: proposal, contractor's response, council motion and confirmation."""
 
 from __future__ import annotations
 
@@ -66,7 +66,10 @@ RECLAIMED = N_("项目%(code)s“%(title)s”收回预付款%(amount)s。")
 
 
 def propose_termination(by: Actor, project: Project, reason: str, fault: str, now: datetime) -> Termination:
-    """Worker, officer or moderator puts it to the council, with whose fault it is; the firm is asked first."""
+    """Propose terminating a project, stating the reason and who is at fault, and return the proposal.
+
+    The contractor, if there is one, is invited to respond before the council decides.
+    """
     permit(by, "project.propose_termination", project.place_id, project.path)
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
     contract, pack = queries.contract(project.id), pack_of(project)
@@ -90,7 +93,10 @@ def hear_firm(
     *,
     only_contract: bool = False,
 ) -> Termination:
-    """Note why something is to end, and ask its firm for its side before anybody decides."""
+    """Record and return a termination proposal, and invite the contractor to respond.
+
+    `letter` is the notification's message id. `only_contract` marks a replacement, which ends just the contract.
+    """
     require(reason.strip(), refusals.REASON_NEEDED)
     require(fault in settlement_rules.FAULTS, refusals.NO_SUCH_PART)
     parties.require_going_on(project)
@@ -117,7 +123,7 @@ def hear_firm(
 
 
 def say_its_side(by: Actor, project: Project, text: str, now: datetime) -> None:
-    """The contractor says what happened, before anybody decides."""
+    """Record and publish the contractor's response to a proposed termination or replacement."""
     permit(by, "project.say_its_side", project.place_id, project.path)
     parties.require_contractor(by, project)
     made = queries.termination(project.id)
@@ -134,7 +140,7 @@ def say_its_side(by: Actor, project: Project, text: str, now: datetime) -> None:
 
 
 def termination_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion to terminate was declared."""
+    """Apply the council's decision on a termination: open the officer's task if carried, else close the proposal."""
     made = _open(project)
     made.carried, made.carried_at = carried, now
     waiting.complete_task(project, "terminate_council", now)
@@ -159,7 +165,7 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
 
 
 def _tell_to_ask(project: Project, until: datetime, now: datetime) -> None:
-    """The firm asks for its verified work first; a firm that says nothing does not keep the project from ending."""
+    """Notify the contractor to request payment for verified work by `until`; silence does not block termination."""
     contract = queries.contract(project.id)
     if contract is not None and (left := claims.owed(contract)):
         words = build_message(TO_ASK_BEFORE_END, title=project.title, amount=left, at=until)
@@ -174,9 +180,10 @@ def _open(project: Project) -> Termination:
 
 
 def terminate(by: Actor, project: Project, now: datetime) -> Termination:
-    """The officer confirms: verified work was paid, the unearned advance is owed back, the rest returns.
+    """Confirm a termination that the council carried, and return its record.
 
-    What a firm was told to ask for and did not stays under its contract.
+    The unearned advance becomes repayable and the remaining money returns to the budget. Verified work that the
+    contractor was invited to claim but did not stays reserved under its contract.
     """
     permit(by, "project.terminate", project.place_id, project.path)
     made = _open(project)
@@ -232,7 +239,7 @@ def _disclose(by: Actor, project: Project, made: Termination, owed: Money, now: 
 
 
 def _ask_back(project: Project, made: Termination, reclaim: Money, now: datetime) -> None:
-    """The firm owes what it did not earn, until a day."""
+    """Set the deadline for repaying the unearned advance, open the task and notify the contractor."""
     made.reclaim_due_at = now + timedelta(days=pack_of(project).pay_days)
     waiting.open_task(project, "reclaim", "contractor", now, due=made.reclaim_due_at)
     contract = require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
@@ -251,7 +258,7 @@ def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _end_what_runs(by: Actor, project: Project, made: Termination, now: datetime) -> None:
-    """A pause ends when the project did, and an open variation lapses."""
+    """Close the open pause as of the termination date and let any open variation lapse."""
     assert made.confirmed_by is not None and made.confirmed_at is not None
     pause_actions.close(project, made.confirmed_by, made.reason, made.confirmed_at)
     if variation := queries.open_variation(project.id):
@@ -259,7 +266,7 @@ def _end_what_runs(by: Actor, project: Project, made: Termination, now: datetime
 
 
 def clear_up(by: Actor, project: Project, now: datetime) -> None:
-    """What an earlier release left running in a terminated project ends."""
+    """Close the tasks, pause and variation that an earlier release left open in a terminated project."""
     permit(by, "project.clear_up", project.place_id, project.path)
     journal.write_audit_entry(by, "project.clear_up", project.ref, now)
     for what in waiting.OF_RUNNING:
@@ -268,7 +275,7 @@ def clear_up(by: Actor, project: Project, now: datetime) -> None:
 
 
 def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
-    """Finance records that the unearned advance came back; it goes to the pool."""
+    """Record that the contractor repaid the unearned advance after termination; it returns to the budget."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
     made = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
     require(made.reclaim and made.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)

@@ -1,4 +1,4 @@
-"""X9, X11 and termination: closing the account, ending early, the warranty and who mends in it."""
+"""Views for settlement (X9), termination, contractor replacement and the warranty (X11)."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @bp.route("/projects/<code>/settle", methods=["GET", "POST"])
 @allow("project.settle")
 def settle(code: str) -> Any:
-    """Close the account."""
+    """Show and handle the form with which finance closes a project's final account."""
     whole, form = page_queries.load_project_page(code), settlement_forms.Settle()
     account, draft = account_of(whole, now()), settlement_queries.draft(whole.project.id)
     return handle_project_form(
@@ -62,7 +62,7 @@ def settle(code: str) -> Any:
 @bp.route("/projects/<code>/termination", methods=["GET", "POST"])
 @allow("project.propose_termination")
 def propose_termination(code: str) -> Any:
-    """Put it to the council."""
+    """Show and handle the form for proposing a project's termination to the council."""
     project, form = queries.project(code), settlement_forms.Terminate()
     return handle_project_form(
         project,
@@ -81,7 +81,7 @@ def propose_termination(code: str) -> Any:
 @bp.route("/projects/<code>/termination/side", methods=["GET", "POST"])
 @allow("project.say_its_side")
 def say_its_side(code: str) -> Any:
-    """The firm says what happened."""
+    """Show and handle the contractor's response to a proposed termination or replacement."""
     project, form = queries.project(code), settlement_forms.Side()
     ending = queries.termination(project.id)
     return handle_project_form(
@@ -108,7 +108,7 @@ def say_its_side(code: str) -> Any:
 @bp.route("/projects/<code>/replace", methods=["GET", "POST"])
 @allow("project.propose_replacement")
 def propose_replacement(code: str) -> Any:
-    """Another firm should take over."""
+    """Show and handle the officer's form for proposing to replace the contractor."""
     project, form = queries.project(code), settlement_forms.Replace()
     return handle_project_form(
         project,
@@ -127,7 +127,7 @@ def propose_replacement(code: str) -> Any:
 @bp.route("/projects/<code>/replace/decision", methods=["GET", "POST"])
 @allow("project.replace")
 def replace(code: str) -> Any:
-    """Finance decides whether another firm takes over."""
+    """Show and handle the form in which finance approves or rejects replacing the contractor."""
     project, form = queries.project(code), settlement_forms.DecideReplacement()
     ending = queries.termination(project.id)
     record_version(_with_its_side(ending))
@@ -165,7 +165,7 @@ def _with_its_side(ending: Termination | None) -> str:
 @bp.route("/projects/<code>/terminate", methods=["GET", "POST"])
 @allow("project.terminate")
 def terminate(code: str) -> Any:
-    """The officer confirms the council's motion."""
+    """Show and handle the officer's confirmation of a termination that the council carried."""
     project, form = queries.project(code), Confirm()
     return handle_project_form(
         project,
@@ -182,7 +182,7 @@ def terminate(code: str) -> Any:
 @bp.route("/projects/<code>/reclaim", methods=["GET", "POST"])
 @allow("project.record_reclaim")
 def record_reclaim(code: str) -> Any:
-    """An advance came back: that one which the page named, or finance chose."""
+    """Show and handle the form for recording a repaid advance; finance picks the contract if several owe one."""
     project, form = queries.project(code), settlement_forms.Reclaimed()
     owed = _advances_owed(project)
     record_version(str(list(owed)))
@@ -214,7 +214,7 @@ def record_reclaim(code: str) -> Any:
 
 
 def _advances_owed(project: Project) -> dict[int, str]:
-    """By contract, in words: of firms that were replaced, and of the one whose project was terminated."""
+    """Return a description of each advance still to be repaid, keyed by contract id."""
     owed = {}
     for one in queries.contracts(project.id):
         if amount := advance_actions.owed_back(project, one):
@@ -228,7 +228,7 @@ def _advances_owed(project: Project) -> dict[int, str]:
 @bp.get("/projects/<code>/warranty")
 @allow("project.read")
 def warranty(code: str) -> Any:
-    """Until when, who mends what, how to report a defect, and what keeps the retention."""
+    """Show a project's warranty page: end date, open defects, repair orders and the retention."""
     whole, by = page_queries.load_project_page(code), get_actor_or_none()
     project, pack = whole.project, pack_of(whole.project)
     mendings = retention_queries.mendings(project.id)
@@ -250,7 +250,7 @@ def warranty(code: str) -> Any:
 @bp.route("/projects/<code>/warranty/mend", methods=["GET", "POST"])
 @allow("project.order_mending")
 def order_mending(code: str) -> Any:
-    """Another firm mends what the contractor did not."""
+    """Show and handle the form for ordering another company to repair an overdue defect."""
     project, form = queries.project(code), settlement_forms.Mend()
     open_ = retention_queries.defects(project, pack_of(project).defect_days)
     apart = asked_queries.proposers(project)

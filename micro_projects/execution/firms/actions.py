@@ -1,4 +1,4 @@
-"""Firms enter themselves in the register, for everybody to read."""
+"""Commands with which contractors enter themselves in the public register."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ from micro_projects.web.access import NOT_ALLOWED, permit
 
 
 def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
-    """A contractor's account names its firm; everybody can read it, but for who holds a part of it."""
+    """Create or update the company that `by` represents, and return it. All but its shareholders is public.
+
+    Raises `Refused` if the credit code is invalid or taken, or is changed after the company has quoted.
+    """
     office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
     permit(by, "project.register_contractor", office.place_id, office.path)
     require(firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
@@ -42,14 +45,14 @@ def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
 
 
 def mark_missing(now: datetime) -> None:
-    """Compare firms, too, that were registered before any were compared."""
+    """Add the hashes used to detect related companies to contractors registered before those existed."""
     marked = select(FirmMark.contractor_id)
     for firm in db.session.scalars(select(Contractor).where(Contractor.id.not_in(marked))):
         _mark(firm, Said(firm.name, firm.credit_code, firm.address, firm.phone, firm.owner), now)
 
 
 def _mark(firm: Contractor, said: Said, now: datetime) -> None:
-    """What it is compared by from now on; what it gave up ends, and is not forgotten."""
+    """Update a contractor's hashed names, phone and address; former values are end-dated and still compared."""
     wanted = {(kind, alike.mark(kind, value)) for kind, value in said.marked()}
     running = db.session.scalars(
         select(FirmMark).where(FirmMark.contractor_id == firm.id, FirmMark.until.is_(None))

@@ -1,4 +1,4 @@
-"""Firms (承接单位), by what marks two of them belong together, and when one is not to quote."""
+"""Models for contractors (承接单位), their matching hashes, suspensions and changes of representative."""
 
 from datetime import datetime
 
@@ -14,7 +14,7 @@ from micro_projects.extensions import Base
 
 
 class Contractor(Base):
-    """A firm, public, spoken for by one person's account."""
+    """A company in the public register, represented by one person's account."""
 
     __tablename__ = "contractor"
 
@@ -22,18 +22,18 @@ class Contractor(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), unique=True)
     name: Mapped[str]
     credit_code: Mapped[str] = mapped_column(unique=True)
-    """统一社会信用代码; in its address."""
+    """The unified social credit code (统一社会信用代码); also used in URLs."""
     address: Mapped[str]
     phone: Mapped[str]
     owner: Mapped[str]
-    """法定代表人: public, as in the national register of firms."""
+    """The legal representative (法定代表人); public, as in the national company register."""
     holders: Mapped[bytes | None]
-    """Who holds 25 % or more, one a line, sealed with the data key of the person who speaks for the firm."""
+    """Shareholders with 25% or more, one per line, encrypted with the representative's data key."""
     registered_at: Mapped[datetime]
 
 
 class FirmMark(Base):
-    """The keyed hash of a name, telephone or address a firm has or had: what it changed is still compared."""
+    """A keyed hash of a contractor's current or former name, phone or address, for detecting related parties."""
 
     __tablename__ = "firm_mark"
     __table_args__ = (
@@ -51,7 +51,7 @@ class FirmMark(Base):
 
 
 class Suspension(HasState, Base):
-    """A firm is not to quote for some months (暂停承接), after a fact that went on notice (E7)."""
+    """A contractor's suspension from quoting (暂停承接), imposed after public notice E7."""
 
     __tablename__ = "suspension"
     __table_args__ = (
@@ -75,9 +75,9 @@ class Suspension(HasState, Base):
     ground: Mapped[str]
     """A key of `rules.GROUNDS`."""
     text: Mapped[str] = mapped_column()
-    """What happened, as it is public."""
+    """The public description of what happened."""
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"))
-    """The newest notice of it (E7)."""
+    """The latest E7 notice of the suspension."""
     begins_at: Mapped[datetime | None]
     ends_at: Mapped[datetime | None]
     text_told: Mapped[str] = column_property(
@@ -89,7 +89,7 @@ class Suspension(HasState, Base):
 
 
 class SpeakerChange(Base):
-    """Another person is to speak for a firm (更换经办人): an officer names them, finance decides."""
+    """A change of a contractor's representative (更换经办人), proposed by an officer and decided by finance."""
 
     __tablename__ = "speaker_change"
     __table_args__ = (
@@ -110,7 +110,7 @@ class SpeakerChange(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
-    """Of the officer's office: its finance decides."""
+    """The proposing officer's administrative area, whose finance staff decide."""
     path: Mapped[str]
     old_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     new_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
@@ -118,7 +118,7 @@ class SpeakerChange(Base):
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime]
     confirmed: Mapped[bool | None]
-    """None while it waits."""
+    """None until decided."""
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None]
 
@@ -135,7 +135,7 @@ add_check_trigger(
         "OR NEW.ground <> OLD.ground OR NEW.text <> OLD.text"
     ),
 )
-# Invariant 2: nobody is suspended before the notice of the fact let go.
+# Invariant 2: a suspension cannot be imposed before its notice has taken effect.
 add_check_trigger(
     "suspension_e7",
     "suspension",
@@ -164,7 +164,7 @@ add_check_trigger(
         "OR NEW.new_id <> OLD.new_id OR NEW.reason <> OLD.reason OR NEW.proposed_by <> OLD.proposed_by"
     ),
 )
-# Nobody comes to speak for another's firm but by two people.
+# A contractor's representative can change only through a request confirmed by a second person.
 add_check_trigger(
     "contractor_speaker",
     "contractor",

@@ -1,4 +1,4 @@
-"""Reading the register of firms."""
+"""Queries for the contractor register, suspensions and changes of representative."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ HOLDERS = "firm_holders"
 
 
 def sealed_holders(person_id: int, holders: Sequence[str]) -> bytes | None:
-    """Who holds a part of a firm, sealed with the data key of whoever speaks for it."""
+    """Encrypt a shareholder list with the representative's data key; None if the list or key is missing."""
     key = db.session.get(PersonKey, person_id)
     if not holders or key is None or key.wrapped is None:
         return None
@@ -31,7 +31,7 @@ def sealed_holders(person_id: int, holders: Sequence[str]) -> bytes | None:
 
 
 def known(firm: Contractor) -> dict[str, str]:
-    """All that a firm said of itself, holders in clear: for its own form only."""
+    """Return a contractor's registration form data, with shareholders decrypted. Show it only to the contractor."""
     public = {name: getattr(firm, name) for name in ("name", "credit_code", "owner", "address", "phone")}
     key = db.session.get(PersonKey, firm.person_id)
     if firm.holders is None or key is None or key.wrapped is None:
@@ -40,13 +40,13 @@ def known(firm: Contractor) -> dict[str, str]:
 
 
 def has_quoted(contractor_id: int) -> bool:
-    """Whether a firm ever quoted, sealed or opened, even if it was withdrawn."""
+    """Return whether the contractor has ever submitted a quotation, even a withdrawn one."""
     query = select(Quotation.id).where(Quotation.contractor_id == contractor_id)
     return db.session.scalar(query.limit(1)) is not None
 
 
 def suspended_until(contractor_id: int, now: datetime) -> datetime | None:
-    """Until when a firm is not to quote; None when it may."""
+    """Return when the contractor's current suspension ends, or None if it is not suspended."""
     return db.session.scalar(*_select_suspended_until(contractor_id, now))
 
 
@@ -58,13 +58,13 @@ def _select_suspended_until(contractor_id: int, now: datetime) -> Select[datetim
 
 
 def select_suspended(now: datetime) -> Select[int]:
-    """Who speaks for a firm that is not to quote now."""
+    """Select the person ids of the representatives of currently suspended contractors."""
     query = select(Contractor.person_id).join(Suspension, Suspension.contractor_id == Contractor.id)
     return query.where(Suspension.state == "imposed", Suspension.ends_at > now)
 
 
 def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
-    """Until when the firm somebody speaks for is not to quote."""
+    """Return when the suspension of the company this person represents ends, or None."""
     query = select_suspended(now).where(Contractor.person_id == person_id)
     return db.session.scalar(query.with_only_columns(func.max(Suspension.ends_at)))
 
@@ -72,7 +72,10 @@ def own_suspended_until(person_id: int, now: datetime) -> datetime | None:
 def suspension(
     project_id: int, contractor_id: int, ground: str, known_at: datetime | None = None
 ) -> Suspension | None:
-    """What a kind of fact led to already. One that fell counts for a lasting fact that was known by then."""
+    """Return the existing suspension for this project, contractor and ground, or None.
+
+    A voided one counts only if it was voided at or after `known_at`, when the fact was already known.
+    """
     stands = Suspension.state != inline_literal("void")
     query = select(Suspension).where(
         Suspension.project_id == project_id,
@@ -84,7 +87,7 @@ def suspension(
 
 
 def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:
-    """Suspensions of a project whose notice let go."""
+    """Return a project's suspensions whose notice has taken effect but which are not yet imposed."""
     query = (
         select(Suspension, Contractor)
         .join(Contractor, Contractor.id == Suspension.contractor_id)
@@ -99,12 +102,12 @@ def to_impose(project_id: int) -> Sequence[tuple[Suspension, Contractor]]:
 
 
 def of_notice(notice_id: int) -> Suspension | None:
-    """The suspension a notice is about."""
+    """Return the suspension that a notice announces, or None."""
     return db.session.scalar(select(Suspension).where(Suspension.notice_id == notice_id))
 
 
 def suspensions(contractor_id: int) -> Sequence[tuple[Suspension, Project, Notice]]:
-    """All of a firm's, newest first, with the project and the notice."""
+    """Return a contractor's 20 latest suspensions, newest first, each with its project and notice."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_select_suspensions(contractor_id))]
 
 
@@ -121,7 +124,10 @@ def _select_suspensions(contractor_id: int) -> Select[Suspension, Project, Notic
 
 
 def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[Contractor, datetime | None]]:
-    """Firms whose name holds `words` or whose credit code begins so, with until when one is suspended."""
+    """Return a page of contractors with ids above `after`, each with the end of its suspension or None.
+
+    `words` filters by part of the name or the start of the credit code.
+    """
     until = (
         select(func.max(Suspension.ends_at))
         .where(
@@ -140,20 +146,23 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
 
 
 def open_change(contractor_id: int) -> SpeakerChange | None:
-    """Who was named to speak for a firm, while finance has not decided."""
+    """Return the contractor's pending change of representative, or None."""
     query = select(SpeakerChange).where(SpeakerChange.contractor_id == contractor_id)
     return db.session.scalar(query.where(SpeakerChange.confirmed.is_(None)))
 
 
 def office_for(by: Actor, firm: Contractor) -> Holding | None:
-    """In which office somebody names who speaks for a firm: one that gave it work; any, while none has."""
+    """Return the officer role under which `by` may change this contractor's representative, or None.
+
+    Its area must contain one of the contractor's projects; any area qualifies if there are none.
+    """
     paths = [project.path for project in works_in(firm.id)]
     offices = (h for h in by.holdings if h.role == "officer")
     return next((h for h in offices if not paths or any(path.startswith(h.path) for path in paths)), None)
 
 
 def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
-    """The opened invitations by which a firm has a project, or may still get it."""
+    """Return the (project, opened invitation) pairs that the contractor has won or may still win."""
     won = select(Award.id).where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None)).exists()
     query = (
         select(Project, Procurement)
@@ -166,7 +175,7 @@ def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
 
 
 def works_in(contractor_id: int) -> Sequence[Project]:
-    """The projects that a firm was awarded and did not lose, or mends in."""
+    """Return the projects in which the contractor has a current award or a repair order."""
     won = select(Award.project_id).where(Award.contractor_id == contractor_id, Award.cancelled_at.is_(None))
     mends = select(Mending.project_id).where(Mending.contractor_id == contractor_id)
     return db.session.scalars(

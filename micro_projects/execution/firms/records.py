@@ -1,4 +1,4 @@
-"""A firm's past performance (履约记录), counted anew each time: one statement for any number of firms."""
+"""Contractors' performance records (履约记录), computed on each request in one query."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from micro_projects.kernel.money import Money
 
 
 def records(contractor_ids: Collection[int]) -> dict[int, Record]:
-    """By firm."""
+    """Return the performance record of each given contractor, keyed by id."""
     return {row[0]: _record(*row[1:]) for row in db.session.execute(*_records([*contractor_ids]))}
 
 
@@ -66,28 +66,28 @@ def _records(contractor_ids: Sequence[int]) -> Executable:
 
 
 def defects(contractor_id: int) -> tuple[int, int, int]:
-    """Under warranty: reported by residents, mended in time, left late by the firm; neighbourhood answers."""
+    """Return a contractor's warranty defect counts: reported, repaired in time, and late."""
     counted: tuple[int, int, int] = project_hooks.count_contractor_defects(contractor_id)
     return counted
 
 
 def _of(query: Select[Any]) -> Any:
-    """For the contracts of the firm in the row."""
+    """Restrict a query to the contracts of the outer query's contractor and return it as a scalar subquery."""
     return query.where(Contract.contractor_id == Contractor.id).correlate(Contractor).scalar_subquery()
 
 
 def _during(at: Any) -> Any:
-    """While the contract ran: a project may have had several firms."""
+    """Return a SQL condition that `at` falls within the contract's term; a project may have several contracts."""
     return (at >= Contract.at) & or_(Contract.ended_at.is_(None), at < Contract.ended_at)
 
 
 def _late() -> Any:
-    """A pause takes the date from a step, but not that it was overdue."""
+    """Return a SQL condition for late tasks. A pause clears a task's deadline but not its overdue mark."""
     return or_(Wait.met_at > Wait.due_at, Wait.overdue_at.is_not(None))
 
 
 def _steps() -> Select[Any]:
-    """Milestones and what acceptance asks of the firm; of those still undone, or left undone, the overdue ones."""
+    """Select the count of the contractor's delivery and acceptance tasks that are completed or overdue."""
     undone = or_(Wait.met_at == Contract.ended_at, Wait.met_at.is_(None) & Contract.ended_at.is_(None))
     dropped = (Project.state == "terminated") & (Wait.met_at == Project.state_since)
     done = Wait.due_at.is_not(None) & ~dropped
@@ -105,7 +105,7 @@ def _steps() -> Select[Any]:
 
 
 def _evaluated(column: Any) -> Select[Any]:
-    """Of the first asking, as on the page of rates: nobody counts twice."""
+    """Select the sum of an evaluation column, from the first survey only so that no resident counts twice."""
     return (
         select(func.sum(column))
         .select_from(Evaluation)
@@ -115,7 +115,7 @@ def _evaluated(column: Any) -> Select[Any]:
 
 
 def _findings() -> Any:
-    """Counted by oversight, which stands above this package."""
+    """Return a subquery counting the contractor's defects through an oversight hook, or 0 without the hook."""
     if not project_hooks.select_defect_count.is_implemented():
         return literal(0)
     counted = project_hooks.select_defect_count(Contract.project_id, _during)

@@ -1,4 +1,4 @@
-"""What a firm says of itself (承接单位). Pure."""
+"""Pure rules for contractors (承接单位): credit codes, registration data, records and suspension grounds."""
 
 from __future__ import annotations
 
@@ -9,40 +9,40 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
 _SIGNS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
-"""统一社会信用代码 (GB 32100-2015): digits and capital letters without I, O, S, V, Z."""
+"""Characters of a unified social credit code (GB 32100-2015): digits and capitals except I, O, S, V, Z."""
 
 
 def check_sign(first: str) -> str:
-    """The last sign of a credit code, from its first 17: weights are powers of 3 modulo 31."""
+    """Compute a credit code's check character from its first 17; the weights are powers of 3 modulo 31."""
     total = sum(_SIGNS.index(sign) * pow(3, place, 31) for place, sign in enumerate(first))
     return _SIGNS[-total % 31]
 
 
 def credit_code(typed: str) -> str:
-    """A code as it is kept: half-width, without spaces, in capitals."""
+    """Normalise an entered credit code: half-width, upper case, no spaces."""
     return "".join(normalize("NFKC", typed).split()).upper()
 
 
 def is_credit_code(code: str) -> bool:
-    """Whether it is 18 signs of the standard and the last fits the others: else it was mistyped."""
+    """Return whether `code` has 18 valid characters and the correct check character."""
     return len(code) == 18 and set(code) <= set(_SIGNS) and check_sign(code[:17]) == code[17]
 
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """A firm as its licence says, and who holds a quarter of it or more (`holders`, never public)."""
+    """A contractor's registration data. `holders` are shareholders with 25% or more and are never public."""
 
     name: str
     credit_code: str
     address: str
     phone: str
     owner: str
-    """法定代表人: public, as in the national register of firms."""
+    """The legal representative (法定代表人); public, as in the national company register."""
     holders: tuple[str, ...] = ()
 
     def marked(self) -> list[tuple[str, str]]:
-        """What is compared with others, by kind."""
-        people = {self.owner, *self.holders} - {""}  # of firms older than the question nobody knows
+        """Return the (kind, value) pairs used to detect related parties: address, phone and people's names."""
+        people = {self.owner, *self.holders} - {""}  # Older registrations have no owner.
         return [
             ("address", self.address),
             ("phone", self.phone),
@@ -52,40 +52,40 @@ class Said:
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """How a firm has done (履约记录): counted from what happened, never typed."""
+    """A contractor's performance record (履约记录), computed from project data and never entered by hand."""
 
     contracts: int
     replaced: int
-    """Contracts that ended before their time because another firm took over."""
+    """Contracts that ended early because the contractor was replaced."""
     steps: int
-    """Milestones, requests for acceptance and rectifications that were done, or are overdue."""
+    """Milestones, acceptance requests and rectifications that are completed or overdue."""
     late: int
-    """Those of them not done by their date."""
+    """How many of `steps` missed their deadline."""
     returned: int
     """Milestones sent back by a supervisor or worker."""
     failed: int
-    """Acceptances that were not passed."""
+    """Acceptances that needed rectification."""
     findings: int
     answers: int
-    """Residents who said whether it was solved."""
+    """Residents who answered whether the problem was solved."""
     solved: int
     penalty: Money
     terminated: int = 0
-    """Contracts that ended with their project, before its acceptance."""
+    """Contracts whose project was terminated before acceptance."""
 
     @property
     def on_time(self) -> int | None:
-        """Percent of dated steps done in time; None while there was none."""
+        """The percentage of steps completed on time, or None if there were no steps."""
         return (self.steps - self.late) * 100 // self.steps if self.steps else None
 
     @property
     def fixed(self) -> int | None:
-        """Percent of answers that say it was solved; None without any."""
+        """The percentage of residents who found the problem solved, or None without answers."""
         return self.solved * 100 // self.answers if self.answers else None
 
 
 NEW = Record(0, 0, 0, 0, 0, 0, 0, 0, 0, ZERO)
-"""Of a firm that was never contracted."""
+"""The record of a contractor that has never had a contract."""
 
 
 GROUNDS = {
@@ -94,7 +94,7 @@ GROUNDS = {
     "false_evidence": N_("提交的佐证不真实"),
     "defect": N_("质保期内的缺陷到期没有修好"),
 }
-"""Facts after which a firm is not to quote for the rule pack's months (`suspension_months`).
+"""Grounds for suspending a contractor for the cycle rules' `suspension_months`.
 
-Each leads to it, once for each project, but for a notice that fell; nobody chooses whether.
+Suspension is automatic, once per ground and project, unless an objection voids the notice.
 """

@@ -1,4 +1,4 @@
-"""Another person speaks for a firm (更换经办人): an officer names them, finance confirms, everybody can read why."""
+"""Commands to change a contractor's representative (更换经办人): an officer proposes and finance confirms."""
 
 from __future__ import annotations
 
@@ -70,7 +70,10 @@ NOBODY_NAMED = Refusal(
 
 
 def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> SpeakerChange:
-    """An officer names the account, with a reason. Nothing changes yet; who speaks for the firm now is told."""
+    """Propose the account `login` as the contractor's new representative and return the pending change.
+
+    The current representative is notified. Nothing changes until finance confirms.
+    """
     require("officer" in by.roles, NOT_ALLOWED)
     office = require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
@@ -106,7 +109,10 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
 
 
 def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
-    """Finance agrees. The account the firm is paid to stays as it is: another one is called back as always."""
+    """Confirm a change of representative as finance staff, and publish it.
+
+    The contractor's bank account is unchanged; changing it still needs the usual call-back check.
+    """
     change = _open(firm, change_id)
     permit(by, "project.confirm_speaker", change.place_id, change.path)
     require(by.id != change.proposed_by, refusals.OWN_WORK)
@@ -136,7 +142,7 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
 
 
 def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
-    """Finance does not agree, or an officer takes it back: all stays as it was."""
+    """Reject or withdraw a pending change of representative and notify those involved."""
     change = _open(firm, change_id)
     permit(by, "project.decline_speaker", change.place_id, change.path)
     require(by.id == change.proposed_by or not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
@@ -148,14 +154,17 @@ def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
 
 
 def _open(firm: Contractor, change_id: int) -> SpeakerChange:
-    """The very one that was looked at, not one proposed since."""
+    """Return the pending change of representative; raise `Refused` unless its id is `change_id`."""
     change = require_found(firm_queries.open_change(firm.id), NOBODY_NAMED)
     require(change.id == change_id, NOBODY_NAMED)
     return change
 
 
 def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> None:
-    """Asked at both steps, for days may lie between them."""
+    """Raise `Refused` if `by` has a conflict of interest or the new representative is ineligible.
+
+    Checked at both proposal and confirmation, which may be days apart.
+    """
     require(by.id != new_id and not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
     new = people.actor(new_id, now)
     require(new is not None and "contractor" in new.roles, NOT_A_CONTRACTOR)
@@ -166,7 +175,10 @@ def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> Non
 
 
 def _compared_anew(firm: Contractor, now: datetime) -> list[dict[str, Any]]:
-    """Its ties to people, kept wherever it has or may get a project: who is tied does not award, check or pay."""
+    """Recompute and store the contractor's conflicts of interest in its projects; return them as log facts.
+
+    People with a conflict may not award, inspect or pay.
+    """
     ties = []
     for project, invitation in firm_queries.compared_in(firm.id):
         ties += note_ties(

@@ -1,4 +1,4 @@
-"""Who speaks for a firm, and another person in their place: for officers and finance."""
+"""Views in which officers and finance staff change a contractor's representative."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/contractors/<credit_code>/speaker", methods=["GET", "POST"])
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> Any:
-    """Who it is; an officer names another, finance sees whom."""
+    """Show a contractor's representative and any pending change, and handle an officer's proposal."""
     firm, form, by = award_queries.contractor(credit_code), NameSpeaker(), get_actor()
 
     def page(refused: Refused | None) -> str:
@@ -63,7 +63,7 @@ def speaker(credit_code: str) -> Any:
 @bp.post("/contractors/<credit_code>/speaker/confirm")
 @allow("project.confirm_speaker")
 def confirm_speaker(credit_code: str) -> Any:
-    """From now on the other person speaks for it."""
+    """Confirm the pending change of a contractor's representative and redirect back."""
     with publish() as at:
         speaker_actions.confirm(
             get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at
@@ -74,7 +74,7 @@ def confirm_speaker(credit_code: str) -> Any:
 @bp.post("/contractors/<credit_code>/speaker/decline")
 @allow("project.decline_speaker")
 def decline_speaker(credit_code: str) -> Any:
-    """All stays as it was."""
+    """Reject the pending change of a contractor's representative and redirect back."""
     with begin_write() as at:
         speaker_actions.decline(
             get_actor(), award_queries.contractor(credit_code), request.form.get("change", 0, int), at

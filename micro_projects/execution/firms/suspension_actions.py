@@ -1,4 +1,4 @@
-"""X3: some facts mean that a firm is not to quote for months. The fact goes on notice (E7); the firm may object."""
+"""Commands to suspend a contractor from quoting (X3), after a public notice (E7) open to objection."""
 
 from __future__ import annotations
 
@@ -42,11 +42,12 @@ def suspend(
     told: str = "",
     known_at: datetime | None = None,
 ) -> Suspension | None:
-    """A fact of `rules.GROUNDS` was established about the project's firm: it goes on notice, once.
+    """Post notice E7 to suspend the project's contractor on a ground in `rules.GROUNDS`.
 
-    Called within the act that establishes the fact, by this package and by those above it.
-    `told` is what the notice says of a `text` that was disclosed before, and may be withheld.
-    `known_at`: when a fact that lasts was first reported. A firm cleared since does not go on notice for it.
+    Returns the pending suspension, or None if there is no contract or this ground already led to one. Call it in
+    the transaction that establishes the ground. `told` replaces `text` in the notice when that was published
+    earlier and may have been redacted. `known_at` is when a continuing fact was first reported; a contractor
+    cleared since then is not put on notice again.
     """
     contract = queries.newest_contract(project.id)
     if contract is None or firm_queries.suspension(project.id, contract.contractor_id, ground, known_at):
@@ -95,7 +96,7 @@ def _facts(firm: Contractor, made: Suspension) -> dict[str, Any]:
 
 
 def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
-    """E7 let go: from now on the firm does not quote, until the months are over."""
+    """Impose and publish the project's suspensions whose notice (E7) has taken effect."""
     permit(by, "project.impose_suspension", project.place_id, project.path)
     for made, firm in firm_queries.to_impose(project.id):
         until = rules.add_months(now.astimezone(ZONE).date(), pack_of(project).suspension_months)
@@ -108,7 +109,7 @@ def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
 
 
 def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """An objection to E7 was upheld: a wrong fact is put right and posted again, else the firm is not suspended."""
+    """Apply an upheld objection to notice E7: outcome `fact` posts a correction, any other voids the suspension."""
     notice = as_corrected(notice, project)
     made = firm_queries.of_notice(notice.id)
     if made is None or made.state != "noticed":

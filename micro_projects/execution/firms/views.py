@@ -1,4 +1,4 @@
-"""The register of firms (承接单位): a firm enters itself, everybody reads it."""
+"""Views for the public contractor register and contractors' self-registration."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.route("/contractor", methods=["GET", "POST"])
 @allow("project.register_contractor")
 def register_contractor() -> Any:
-    """A contractor's own firm."""
+    """Show and handle the form in which a contractor registers or updates its company."""
     firm = award_queries.contractor_of(get_actor().id)
     form = RegisterContractor(data=firm_queries.known(firm) if firm else None)
     return handle_form(
@@ -42,7 +42,7 @@ def register_contractor() -> Any:
 @bp.get("/contractors")
 @allow("project.read")
 def contractors() -> Any:
-    """Every firm with how it has done; searched by name or credit code."""
+    """List contractors with their performance records, searchable by name or credit code."""
     words = text.clean_line(request.args.get("q", ""))[:80]
     page = paging.page(
         firm_queries.listed(words, now(), paging.after_id(), paging.SIZE + 1), lambda row: row[0].id
@@ -62,7 +62,7 @@ def contractors() -> Any:
 @bp.get("/contractors/<credit_code>")
 @allow("project.read")
 def contractor(credit_code: str) -> Any:
-    """A firm: how it has done, whether it may quote, what it was contracted for."""
+    """Show a contractor's public page: performance record, suspensions and contracts."""
     firm = award_queries.contractor(credit_code)
     rows = page_queries.of_contractor(firm.id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row[1].id)

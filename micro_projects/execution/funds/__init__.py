@@ -1,1 +1,5 @@
-"""The money of a cycle: a double-entry ledger in fen that the database itself keeps in balance."""
+"""A cycle's money: a double-entry ledger in fen, kept in balance by database triggers.
+
+Owns accounts, postings, top-ups, contributions, freezes, reversals and statements. Start with `rules.py` for the
+accounts and allowed flows, then `post` in `actions.py`.
+"""

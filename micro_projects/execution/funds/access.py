@@ -1,4 +1,4 @@
-"""Who may do what with the ledger: everybody reads it; money moves only as the consequence of an act."""
+"""Permissions for the ledger. Anyone may read it; money moves only as a result of a business command."""
 
 from micro_projects.web.access import ANYONE, THE_CLOCK, role
 

@@ -1,6 +1,6 @@
-"""Moving money: one function per act of the ledger, each disclosed with its postings.
+"""The ledger's posting function and the cycle-level transactions, each published with its postings.
 
-They are consequences of acts that other packages permitted: a cycle opened, a round frozen, a contract signed.
+They follow from commands authorised in other packages, such as opening a cycle or freezing a round.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ REST = N_("投票预算没有用完的%(amount)s已退回年度资金。")
 
 
 class Move(NamedTuple):
-    """Which kind of account gives, which receives, how much; its own voucher, where the act's is not meant."""
+    """A transfer of `amount` from account kind `gives` to `receives`; `voucher_id` overrides the transaction's."""
 
     gives: str
     receives: str
@@ -64,9 +64,10 @@ def post(
     facts: Mapping[str, Any] | None = None,
     voucher_id: int | None = None,
 ) -> LogEntry | None:
-    """Write the postings of one act about `subject` and disclose them together.
+    """Write the postings of one ledger transaction of kind `act` and publish them in one log entry.
 
-    Moves of nothing are left out; with none left nothing is written or disclosed.
+    Returns the entry, or None if all amounts are zero. Raises `Refused` if a source account is frozen or has too
+    little money.
     """
     assert subject.cycle_id is not None
     real = [Move(*move) for move in moves if move[2]]
@@ -155,7 +156,7 @@ def _cycle_code(subject: SubjectRow) -> str:
 
 
 def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """C1: the year's money comes in; both reserves are set apart."""
+    """Post the cycle's opening grant and set aside the variation and urgent reserves (C1)."""
     pack = cycle.pack
     pool = Money(pack.pool)
     variation, urgent = pack.share(pack.variation_reserve, pool), pack.share(pack.urgent_reserve, pool)
@@ -172,9 +173,9 @@ def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
 def reserve(
     by: Actor, subject: SubjectRow, budget: Money, now: datetime, *, by_council: bool = False
 ) -> None:
-    """X1: freezing a round moves its whole budget from pool to reserved. `subject` is the round."""
+    """Move a round's budget from the pool to `reserved` when the round (`subject`) is frozen (X1)."""
     assert subject.cycle_id is not None
-    # also where the pool is empty: a void round's budget may wait for the thaw
+    # Checked even if the pool is empty: a voided round's budget may be waiting for the freeze to be lifted.
     for freeze in freeze_queries.over(subject.cycle_id):
         raise Refused(freeze_rules.FROZEN, document=freeze.document)
     words = build_message(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
@@ -182,7 +183,10 @@ def reserve(
 
 
 def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """Before a round is void: what its budget lacks for what the district may still approve, within its allowance."""
+    """Before a round is voided, cover from the urgent reserve any shortfall for proposals still under review.
+
+    The amount is limited by the round's remaining overshoot allowance.
+    """
     assert subject.cycle_id is not None
     cycle_id = subject.cycle_id
     lacking = queries.under_review(cycle_id) - queries.balance(cycle_id, "reserved")
@@ -199,7 +203,10 @@ def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """P12: a voided round's budget goes back, but for what the district may still approve; frozen, at the thaw."""
+    """Return a voided round's budget to the pool, except what proposals under review may need (P12).
+
+    Does nothing while the cycle's funds are frozen; it is called again when the freeze is lifted.
+    """
     assert subject.cycle_id is not None
     if freeze_queries.over(subject.cycle_id):
         return
@@ -213,10 +220,10 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """X1: what no proposal can claim any more returns after D3."""
+    """Return the unclaimed rest of the round's budget to the pool after notice D3 (X1)."""
     permit(by, "funds.release_rest", cycle.place_id, cycle.path)
     amount = queries.balance(cycle.id, "reserved")
-    # another round may have frozen since the clock looked
+    # Another round may have been frozen since the scheduler found this job.
     require(not amount or queries.has_rest(cycle.id), WRONG_STATE)
     post(
         by, "release", cycle.subject, [("reserved", "pool", amount)], build_message(REST, amount=amount), now

@@ -1,4 +1,4 @@
-"""How a form of this package answers: shown, filled in again with what was typed, or done and back."""
+"""Shared helpers for the funds views: breadcrumbs, project titles and form handling."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.web.preview import publish
 
 
 def build_breadcrumbs(place: Place, year: int) -> list[tuple[str, str]]:
-    """The way down to the money of a cycle."""
+    """Return the breadcrumbs (label, URL) leading to a cycle's money page."""
     home = f"/c/{place.code}"
     money = url_for("funds.money", place=place.code, year=year)
     return [
@@ -32,7 +32,7 @@ def build_breadcrumbs(place: Place, year: int) -> list[tuple[str, str]]:
 
 
 def titles(cycle_id: int) -> dict[str, str]:
-    """A cycle's projects: code → what each is called; two statements."""
+    """Return distinct display titles for a cycle's projects, keyed by project code (two queries)."""
     ids = project_ids(cycle_id)
     known = letter_hooks.describe_subjects("project", list(ids.values())) if ids else {}
     called = {code: known[one].title for code, one in ids.items() if one in known}
@@ -48,9 +48,9 @@ def answer(
     then: Callable[[Any], str] | None = None,
     **context: Any,
 ) -> Any:
-    """GET shows the form, POST does the act and goes `back` (303), or where `then` says of what was done.
+    """Render a funds form, or on a valid POST run `do` in a write transaction and redirect (303).
 
-    The caller has asked who may.
+    The target is `then(result)` if given, otherwise `back`. The caller must check permissions.
     """
     return handle_form(
         form,

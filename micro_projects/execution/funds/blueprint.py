@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The `funds` blueprint; its routes are in the `*views.py` modules of this package."""
 
 from flask import Blueprint
 

@@ -1,4 +1,4 @@
-"""Invariant 8 on the data: every posting added up again, without the database's help, and as disclosed."""
+"""Integrity checks of the ledger (invariant 8), independent of the triggers and against the public log."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from micro_projects.kernel.money import Money
 
 CHECK = "8 ledger"
 Line = tuple[str, str, str, int]
-"""Act, which account gives, which receives, fen."""
+"""Transaction kind, source account, destination account and amount in fen."""
 
 
 def balances() -> Iterator[Finding]:
-    """Every balance is the sum of its postings, none but the grant's is below zero, all together are nothing."""
+    """Yield findings for balances that are negative or differ from their postings, and cycles not summing to zero."""
     for wrong in queries.reconcile():
         yield Finding(
             CHECK,
@@ -40,7 +40,7 @@ def balances() -> Iterator[Finding]:
 
 
 def postings() -> Iterator[Finding]:
-    """Postings are numbered without a gap, went only the ways money may go, and are those disclosed."""
+    """Yield findings for postings with numbering gaps, disallowed flows or differences from the public log."""
     disclosed, withheld = _disclosed(), _withheld()
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     query = (
@@ -80,7 +80,7 @@ def _fen(amount: object) -> int:
 
 
 def _disclosed() -> dict[tuple[int, int], Line]:
-    """Every posting as it was disclosed with its act, by cycle and number."""
+    """Return the postings published in the log, keyed by (cycle id, posting number)."""
     query = (
         select(SubjectRow.cycle_id, LogEntry.subject_id, ContentPart.body)
         .select_from(LogEntry)
@@ -99,7 +99,7 @@ def _disclosed() -> dict[tuple[int, int], Line]:
         try:
             facts: Any = canonical.load(body)
         except ValueError:
-            continue  # changed bytes are invariant 12's to name
+            continue  # Altered content is reported under invariant 12.
         for line in facts.get("postings", ()):
             key = (cycle if cycle is not None else subject, line["number"])
             found[key] = (line["act"], line["from"], line["to"], line["fen"])
@@ -107,7 +107,7 @@ def _disclosed() -> dict[tuple[int, int], Line]:
 
 
 def _withheld() -> set[tuple[str, datetime]]:
-    """Kind and instant of the acts whose facts are not there; whether by right is invariant 12's to say."""
+    """Return (kind, time) of money log entries whose facts are missing; invariant 12 checks whether lawfully."""
     query = (
         select(LogEntry.kind, LogEntry.issued_at)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -117,7 +117,7 @@ def _withheld() -> set[tuple[str, datetime]]:
 
 
 def vouchers() -> Iterator[Finding]:
-    """What was confirmed or recorded as arrived is in the ledger; what was carried over came in once, whole."""
+    """Yield findings for top-ups and contributions missing from the ledger, and wrong carry-over amounts."""
     for number, code in db.session.execute(
         select(TopUp.number, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
@@ -145,7 +145,7 @@ def vouchers() -> Iterator[Finding]:
 
 
 def strikes() -> Iterator[Finding]:
-    """Of a counter-entry that was confirmed, each posting was taken back whole."""
+    """Yield a finding for each posting of a confirmed reversal that lacks its exact opposite posting."""
     counter = aliased(Posting)
     back = select(counter.id).where(
         counter.act == "strike",

@@ -1,4 +1,4 @@
-"""What the district and finance find on their desks: what the other office recorded and they are to confirm."""
+"""Task list entries for district and finance staff: top-ups, reversals and freezes to confirm."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ THAW = N_("核对并确认解冻资金（%(document)s）")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for the second office."""
+    """Return the top-ups, top-up reversals and freezes that await `actor`'s confirmation."""
     if not actor.roles & offices.OFFICES.keys():
         return []
     return _top_ups(actor) + _freezes(actor)

@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of entry that the ledger publishes in the public log."""
 
 from __future__ import annotations
 
@@ -190,4 +190,4 @@ CODES = {
     "money.offices": OFFICES,
     "money.party": PARTIES,
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Labels for the codes in log facts, by fact key (see `kernel.disclosure.Codes`)."""

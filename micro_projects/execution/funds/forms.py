@@ -1,4 +1,4 @@
-"""The package's forms: shape only."""
+"""Forms for top-ups, pledges, reversals and freezes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.web.forms import (
 
 
 class RecordTopUp(Form):
-    """A further grant, as its paper says."""
+    """The details of a top-up (additional grant), copied from its official document."""
 
     amount = MoneyField(_l("追加金额"), [require_choice(_l("请填写金额。"))])
     document = StringField(
@@ -34,7 +34,7 @@ class RecordTopUp(Form):
 
 
 class AgreePledge(Form):
-    """What somebody agreed to pay towards a project."""
+    """The terms of a pledge to contribute to a project."""
 
     party = RadioField(
         _l("出资方"),
@@ -67,7 +67,7 @@ class AgreePledge(Form):
 
 
 class RecordContribution(Form):
-    """What arrived of a pledge."""
+    """A payment received under a pledge."""
 
     amount = MoneyField(_l("到账金额"), [require_choice(_l("请填写金额。"))])
     reference = StringField(
@@ -76,7 +76,7 @@ class RecordContribution(Form):
 
 
 class Because(Form):
-    """Only a reason, which is public."""
+    """A form with a single public reason."""
 
     reason = TextAreaField(
         _l("理由"),
@@ -87,7 +87,7 @@ class Because(Form):
 
 
 class WhyStrike(Form):
-    """Why an entry is struck, or is not."""
+    """The public reason for proposing or rejecting a ledger reversal."""
 
     reason = TextAreaField(
         _l("理由"),
@@ -98,7 +98,7 @@ class WhyStrike(Form):
 
 
 class AskFreeze(Form):
-    """A court's or an audit's order to stop money; `of` is offered by the view."""
+    """A court or audit order to freeze funds. The view supplies the choices for `of`."""
 
     of = SelectField(_l("冻结范围"), [require_choice()])
     ground = RadioField(
@@ -114,7 +114,7 @@ class AskFreeze(Form):
 
 
 class AskThaw(Form):
-    """The paper that lifts a freeze."""
+    """The document that lifts a freeze."""
 
     document = StringField(
         _l("解除冻结文件的文号"),

@@ -1,4 +1,4 @@
-"""What the ledger hears: cycles opened and ended, rounds frozen and voided."""
+"""Hook implementations of the ledger: available budgets and reactions to cycle and round events."""
 
 from __future__ import annotations
 
@@ -24,40 +24,40 @@ from micro_projects.web import hookspecs as web_hooks
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """C1: the year's money comes in, and what earlier years carried over."""
+    """Post a new cycle's grant and the money carried over from earlier years (C1)."""
     actions.open_pool(cycle, by, now)
     closing_actions.bring(cycle, by, now)
 
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
-    """X1: the round's whole budget is reserved; first comes back what a void one kept, and nobody claims now."""
+    """Reserve a frozen round's budget (X1), first releasing unclaimed money left from a voided round."""
     for void in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
         actions.release_voided(by, void.subject, now)
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
 
 def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
-    """Its allowance ends with it."""
+    """Secure the overshoot for proposals under review before the round is voided and its allowance ends."""
     actions.keep_overshoot(by, round_.subject, now)
 
 
 def round_voided(round_: Any, by: Actor, now: datetime) -> None:
-    """P12: it goes back."""
+    """Return a voided round's budget to the pool (P12)."""
     actions.release_voided(by, round_.subject, now)
 
 
 def cycle_unfinished(cycle_id: int) -> bool:
-    """Money still waits for somebody."""
+    """Return whether the cycle still has reserved, committed or frozen money."""
     return queries.is_unfinished(cycle_id)
 
 
 def project_links(project: Any, actor: Actor | None) -> list[tuple[str, str]]:
-    """Where one reads whose money a project is built with."""
+    """Return the link to a project's funding sources page."""
     return [(_("资金来源"), url_for("funds.sources", code=project.code))]
 
 
 def pool_available(cycle_id: int) -> Money:
-    """What a round could be given while none stands: the pool, and what a void one kept for a refusal now final."""
+    """Return the budget available for a new round: the pool plus unclaimed money from a voided round."""
     balances = queries.balances(cycle_id)
     kept = balances.get("reserved", ZERO)
     unclaimed = max(ZERO, kept - queries.under_review(cycle_id)) if kept else ZERO
@@ -65,12 +65,12 @@ def pool_available(cycle_id: int) -> Money:
 
 
 def urgent_available(cycle_id: int) -> Money:
-    """What an urgent project could take: not what a round's winners were promised."""
+    """Return the urgent reserve available to urgent projects, less what is promised to the round's winners."""
     return queries.balance(cycle_id, "urgent_reserve") - queries.promised(cycle_id)
 
 
 def overshoot_available(cycle_id: int) -> Money:
-    """What the last project of a round could take beyond its budget; that is paid once in a cycle."""
+    """Return how far a round's last project may exceed the budget; zero once the cycle has had an overshoot."""
     if queries.overshot(cycle_id):
         return ZERO
     ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(cycle_id))

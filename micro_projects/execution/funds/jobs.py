@@ -1,4 +1,4 @@
-"""What the clock does with money: gives back what nobody can claim, discloses each month. It never pays."""
+"""Scheduled ledger jobs: release unclaimed round budgets and publish monthly statements. None pays out."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ from micro_projects.web.formatting import ZONE
 
 
 def rests(now: datetime) -> Iterator[Due]:
-    """Round budgets whose rest may go back (X1)."""
+    """Yield a due item for each round budget whose unclaimed rest can be released (X1)."""
     for rest in queries.rests():
         yield Due(f"{rest.cycle_id}:{rest.reserving}", rest.due_at)
 
 
 def release_rest(due: Due, now: datetime) -> None:
-    """Give one back."""
+    """Return the unclaimed round budget of the cycle identified by `due` to its pool."""
     actions.release_rest(CLOCK_ACTOR, cycles.by_id(int(due.key.partition(":")[0])), now)
 
 
 def months(now: datetime) -> Iterator[Due]:
-    """Months of cycles with money that are over."""
+    """Yield a due item for each ended month of a cycle whose statement is not yet published."""
     done, until = queries.disclosed_months(), month_of(now)[0]
     for cycle_id, first, last in queries.months(now):
         yield from (due for due in _months(cycle_id, first, last, until) if due.key not in done)
@@ -41,7 +41,7 @@ def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> 
 
 
 def disclose_month(due: Due, now: datetime) -> None:
-    """Disclose one month."""
+    """Publish the monthly statement of the cycle and month identified by `due`."""
     cycle_id, _, month = due.key.partition(":")
     start = midnight(date.fromisoformat(f"{month}-01"), ZONE)
     closing_actions.disclose_month(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), start, due.due_at, now)

@@ -1,6 +1,6 @@
-"""The ledger: accounts and postings. The database keeps the balances; no code ever writes one.
+"""Ledger accounts and postings. Triggers maintain the balances; application code never updates one.
 
-What stands behind some postings (grants, …) has its tables in ``*_models.py``, loaded from here.
+The models of the subpackages (top-ups, pledges and so on) are imported here too.
 """
 
 from datetime import datetime
@@ -48,14 +48,14 @@ class LedgerAccount(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
     owner_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
-    """The cycle, or the project whose money it is."""
+    """The cycle or project that owns the account."""
     kind: Mapped[str]
     balance: Mapped[Money]
-    """Kept by the trigger `posting_moves`; always the sum of the account's postings."""
+    """The sum of the account's postings, maintained by the trigger `posting_moves`."""
 
 
 class Posting(Base):
-    """One movement of money (分录): `debit` receives what `credit` gives."""
+    """One ledger posting (分录): `amount` moves from the `credit` account to the `debit` account."""
 
     __tablename__ = "posting"
     __table_args__ = (
@@ -70,15 +70,15 @@ class Posting(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
     number: Mapped[int]
-    """Counted within the cycle, from 1: how people quote it."""
+    """Sequential within the cycle, from 1; used to cite the posting."""
     debit_id: Mapped[int] = mapped_column(ForeignKey("ledger_account.id"), index=True)
     credit_id: Mapped[int] = mapped_column(ForeignKey("ledger_account.id"), index=True)
     amount: Mapped[Money]
     act: Mapped[str]
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
-    """What the act was about: the cycle, the round, the project."""
+    """The cycle, round or project that the transaction concerns."""
     voucher_id: Mapped[int | None]
-    """What ordered a payment (payment request), once per act; of a counter-entry the posting it takes back."""
+    """The id of the supporting record, such as a payment request; for a reversal, of the reversed posting."""
     at: Mapped[datetime]
 
 
@@ -87,7 +87,7 @@ never_deleted("ledger_account")
 
 _KIND = "(SELECT kind FROM ledger_account WHERE id = NEW.{side}_id)"
 _FLOWS = ", ".join(f"'{act}>{credit}>{debit}'" for act, credit, debit in FLOWS)
-# Invariant 8, held by the database: only the listed movements, within one cycle and one project.
+# Invariant 8: only the listed flows are allowed, within one cycle and one project.
 add_check_trigger(
     "posting_flow",
     "posting",
@@ -117,7 +117,7 @@ add_trigger(
     f"BEGIN {_MOVES} RETURN NULL; END",
     "AFTER INSERT ON posting FOR EACH ROW",
 )
-# A balance is never anything but the sum of its postings, whoever writes it.
+# A balance must always equal the sum of its postings.
 add_check_trigger(
     "ledger_account_sum",
     "ledger_account",
@@ -129,7 +129,7 @@ add_check_trigger(
     ),
 )
 add_check_trigger("ledger_account_starts", "ledger_account", when="INSERT", sqlite_if="NEW.balance <> 0")
-# What goes beyond a round's budget is never more than the adopted round's frozen allowance.
+# Total overshoot may not exceed the allowance fixed by the adopted round.
 add_check_trigger(
     "posting_overshoot",
     "posting",

@@ -1,4 +1,4 @@
-"""Local months that are over: what is disclosed monthly is due at their ends."""
+"""Calendar month ranges in local time, for monthly publications."""
 
 from __future__ import annotations
 
@@ -10,18 +10,18 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
 
 CYCLES = 4096
-"""Of how many the clock keeps the months in mind: it goes through all years of all communities at every tick."""
+"""The number of cycles whose months are cached; the scheduler visits every cycle on each run."""
 
 
 def of(local: datetime) -> tuple[datetime, datetime]:
-    """The local month an instant lies in, half-open."""
+    """Return the half-open (start, end) range of the local month containing an instant."""
     at = local.astimezone(ZONE)
     year, month = (at.year + 1, 1) if at.month == 12 else (at.year, at.month + 1)
     return midnight(date(at.year, at.month, 1), ZONE), midnight(date(year, month, 1), ZONE)
 
 
 def named(typed: str) -> tuple[datetime, datetime] | None:
-    """The month written ``2026-04``; None for anything else."""
+    """Parse a month such as `2026-04` into its half-open range; return None if it is invalid."""
     try:
         first = date.fromisoformat(f"{typed}-01")
     except ValueError:
@@ -30,7 +30,7 @@ def named(typed: str) -> tuple[datetime, datetime] | None:
 
 
 def between(first: datetime, last: datetime) -> Iterator[tuple[datetime, datetime]]:
-    """Every local month from that of `first` to that of `last`."""
+    """Yield the (start, end) range of every local month from that of `first` to that of `last`."""
     start, end = of(first)
     while start <= last:
         yield start, end
@@ -38,5 +38,5 @@ def between(first: datetime, last: datetime) -> Iterator[tuple[datetime, datetim
 
 
 def months_over(since: datetime, now: datetime) -> Iterator[tuple[datetime, datetime]]:
-    """Every whole local month from that of `since` on that ended by `now`, as half-open instants."""
+    """Yield the half-open range of every local month from that of `since` that has ended by `now`."""
     return (month for month in between(since, now) if month[1] <= now)

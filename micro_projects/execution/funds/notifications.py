@@ -1,4 +1,4 @@
-"""What is written to the office whose record the other one sent back."""
+"""Notifications to staff whose top-up or freeze record was rejected."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ def sent_back(
     now: datetime,
     office: str = "district",
 ) -> None:
-    """Tell whoever recorded it, or who has their `office` now; not who took it back. `page`: below the money's."""
+    """Notify person `to` that their record was rejected, or their `office` if they no longer hold that role.
+
+    `by` is never notified. `page` is the link's path below the cycle's money page.
+    """
     place, at_once = cycle.code.rpartition("-")[0], words.msgid == FREEZE_DECLINED
     told = {one.person_id for one in people.holders(cycle.path, now, (office,))}
     if to in told:

@@ -1,4 +1,4 @@
-"""What no single person may do with public money is carried by two people of two offices. Pure."""
+"""Pure two-person rule for funds: one department records and a different person in the other confirms."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 OFFICES = {"district": N_("区专员"), "finance": N_("财务")}
-"""The two offices, as the roles are called that hold them."""
+"""The two departments, keyed by staff role."""
 
 OTHER_OFFICE = Refusal(
     "other_office",
@@ -16,16 +16,16 @@ OTHER_OFFICE = Refusal(
 
 
 def first(by: Actor, path: str) -> str:
-    """For which office somebody records."""
+    """Return the department (`district` or `finance`) under which `by` records an entry."""
     return next(office for office in OFFICES if by.holds(frozenset({office}), path))
 
 
 def may_confirm(by: Actor, path: str, office: str, person_id: int) -> bool:
-    """Whether somebody is another person, of another office, than `person_id` who recorded for `office`."""
+    """Return whether `by` may confirm what `person_id` recorded for `office`: another person and department."""
     return by.id != person_id and by.holds(frozenset(OFFICES) - {office}, path)
 
 
 def second(by: Actor, path: str, office: str, person_id: int) -> str:
-    """For which office somebody confirms what was recorded; refused unless they may."""
+    """Return the department under which `by` confirms a record. Raises `Refused` unless `may_confirm` holds."""
     require(may_confirm(by, path, office, person_id), OTHER_OFFICE)
     return next(one for one in OFFICES if one != office and by.holds(frozenset({one}), path))

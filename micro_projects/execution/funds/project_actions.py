@@ -1,4 +1,4 @@
-"""The ledger's acts for one project, in the order of its life (X1–X11). `projects` permits and calls them."""
+"""Ledger transactions for a project, in life-cycle order (X1-X11). Callers check permissions."""
 
 from __future__ import annotations
 
@@ -26,11 +26,9 @@ Facts = Mapping[str, Any] | None
 def commit(
     by: Actor, project: SubjectRow, cost: Money, words: Sentence, now: datetime, *, urgent: bool = False
 ) -> None:
-    """X1: an approved cost is kept for its project, out of the round's budget (or the pool, without a round).
+    """Commit an approved cost to a project from the round's budget, or from the pool without a round (X1).
 
-    What could not wait for a round is paid out of the urgent reserve.
-
-    Where the round froze an overshoot allowance, what its budget lacks comes from the urgent reserve.
+    Urgent projects draw on the urgent reserve, as does a shortfall within the round's overshoot allowance.
     """
     assert project.cycle_id is not None
     if urgent:
@@ -48,7 +46,7 @@ def commit(
 def contract(
     by: Actor, project: SubjectRow, amount: Money, words: Sentence, facts: Facts, now: datetime
 ) -> None:
-    """X4: the contract's amount is bound; what the project does not need returns to its sources."""
+    """Move the contract amount from `committed` to `contracted` and return the rest to its sources (X4)."""
     committed = queries.balance(project.id, "committed")
     require(
         amount <= committed,
@@ -63,7 +61,7 @@ def contract(
 
 
 def vary(by: Actor, project: SubjectRow, delta: Money, words: Sentence, facts: Facts, now: datetime) -> None:
-    """X6: a supplement from the variation reserve, or what a reduction sets free back to the sources."""
+    """Post a variation (X6): an increase comes from the variation reserve, a reduction returns to its sources."""
     if delta > ZERO:
         moves = [Move("variation_reserve", "contracted", delta)]
         post(by, "supplement", project, moves, words, now, facts=facts)
@@ -72,12 +70,12 @@ def vary(by: Actor, project: SubjectRow, delta: Money, words: Sentence, facts: F
 
 
 def add(by: Actor, project: SubjectRow, amount: Money, words: Sentence, facts: Facts, now: datetime) -> None:
-    """X3, X6: more money for a project before its contract, from the variation reserve."""
+    """Add money from the variation reserve to a project that has no contract yet (X3, X6)."""
     post(by, "supplement", project, [("variation_reserve", "committed", amount)], words, now, facts=facts)
 
 
 def replace(by: Actor, project: SubjectRow, owed: Money, words: Sentence, now: datetime) -> None:
-    """A contractor is replaced: what it is `owed` stays under contract, the rest with the project for the next."""
+    """Move a replaced contract's balance back to `committed`, except what is still `owed` to its contractor."""
     rest = queries.balance(project.id, "contracted") - owed
     post(by, "replace", project, [("contracted", "committed", rest)], words, now)
 
@@ -92,7 +90,7 @@ def pay(
     facts: Facts,
     now: datetime,
 ) -> None:
-    """X7: `amount` leaves the contract: `withheld` to the retention account, the rest to the contractor."""
+    """Post a payment under the contract (X7): `withheld` goes to retention and the rest to the contractor."""
     moves = [("contracted", "paid", amount - withheld), ("contracted", "retention", withheld)]
     post(by, "pay", project, moves, words, now, facts=facts, voucher_id=voucher_id)
 
@@ -100,9 +98,9 @@ def pay(
 def settle(
     by: Actor, project: SubjectRow, words: Sentence, facts: Facts, now: datetime, owed: Money = ZERO
 ) -> Money:
-    """X9: whatever the project does not owe any more returns to its sources; how much that was.
+    """Return a settled project's unused money to its sources (X9) and return the total.
 
-    What is `owed` to firms that did not ask for it stays under contract.
+    Money still `owed` to contractors stays in the `contracted` account.
     """
     return _give_back(by, "settle", project, _rest(project, owed), words, facts, now)
 
@@ -110,7 +108,7 @@ def settle(
 def terminate(
     by: Actor, project: SubjectRow, words: Sentence, facts: Facts, now: datetime, owed: Money = ZERO
 ) -> Money:
-    """The remainder of a terminated project returns to its sources; how much that was."""
+    """Return a terminated project's unused money, less what is `owed`, to its sources and return the total."""
     return _give_back(by, "terminate", project, _rest(project, owed), words, facts, now)
 
 
@@ -123,14 +121,14 @@ def _rest(project: SubjectRow, owed: Money) -> list[tuple[str, Money]]:
 def penalize(
     by: Actor, project: SubjectRow, amount: Money, words: Sentence, facts: Facts, now: datetime
 ) -> None:
-    """A penalty for delay is kept from what the contract still owes."""
+    """Move a late-completion penalty from the contract's balance to the pool."""
     post(by, "penalty", project, [("contracted", "pool", amount)], words, now, facts=facts)
 
 
 def reclaim(
     by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime, facts: Facts = None
 ) -> None:
-    """An unearned advance came back."""
+    """Post the repayment of an unearned advance, returning it to the project's sources."""
     _give_back(by, "reclaim", project, [("paid", amount)], words, facts, now)
 
 
@@ -143,7 +141,7 @@ def _give_back(
     facts: Facts,
     now: datetime,
 ) -> Money:
-    """To the public pool and to everybody else who paid, in proportion to what each has in the project."""
+    """Post a proportional refund to the pool and the contributors, and return the total."""
     moves, more = pledge_actions.back(project, act, amounts, now)
     post(by, act, project, moves, words, now, facts={**(facts or {}), **more})
     _hand_on(by, project, Money.sum(move.amount for move in moves if move.receives == "pool"), now)
@@ -151,7 +149,7 @@ def _give_back(
 
 
 def _hand_on(by: Actor, project: SubjectRow, amount: Money, now: datetime) -> None:
-    """What comes back once the cycle is over does not stay in its pool: nobody could use it there."""
+    """Pass refunded money on to the treasury if the cycle has ended, since its pool can no longer be used."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
     if cycle.state == "ended":
         words = build_message(LATE, year=cycle.year, code=project.code, amount=amount)
@@ -167,7 +165,7 @@ def release_retention(
     facts: Facts,
     now: datetime,
 ) -> None:
-    """X11: the retention goes to the contractor."""
+    """Post the payment of retention money to the contractor (X11)."""
     moves = [("retention", "paid", amount)]
     post(by, "release_retention", project, moves, words, now, facts=facts, voucher_id=voucher_id)
 
@@ -184,9 +182,9 @@ def reverse(
     *,
     kept: bool,
 ) -> None:
-    """X7: a payment came back: it is taken back whole, by new postings of the same voucher, to where it came from.
+    """Reverse a payment in full with new postings under the same voucher (X7).
 
-    `kept`: it was paid out of the retention.
+    `kept` means it was paid from the retention account rather than from `contracted`.
     """
     source = "retention" if kept else "contracted"
     moves = [("paid", source, amount - withheld), ("retention", source, withheld)]
@@ -194,5 +192,5 @@ def reverse(
 
 
 def give_back(by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime) -> None:
-    """What came back once its contract was over and is not owed to anybody goes on to where it came from."""
+    """Return to the project's sources money that came back after the contract ended and is no longer owed."""
     _give_back(by, "settle", project, [("contracted", amount)], words, None, now)

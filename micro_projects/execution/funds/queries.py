@@ -1,4 +1,4 @@
-"""Reading the ledger."""
+"""Queries for ledger accounts, balances and postings."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 from micro_projects.voting.rounds.rules import COUNTED
 
 WAITING = ("on_ballot", "selected", "refused", "reconsidering")
-"""Proposals that may still claim a part of the round's budget."""
+"""States of proposals that may still claim part of the round's budget."""
 
 
 def account(owner_id: int, kind: str) -> LedgerAccount | None:
-    """One account of a cycle or project, as it stands now."""
+    """Return a cycle's or project's account of this kind, freshly loaded, or None."""
     return db.session.scalars(*_account(owner_id, kind)).first()
 
 
@@ -52,7 +52,7 @@ def _account(owner_id: int, kind: str) -> Select[LedgerAccount]:
 
 
 def balance(owner_id: int, kind: str) -> Money:
-    """What an account holds now; nothing when it was never used."""
+    """Return the balance of a cycle's or project's account; zero if it does not exist."""
     return db.session.scalar(*_balance(owner_id, kind)) or ZERO
 
 
@@ -62,7 +62,7 @@ def _balance(owner_id: int, kind: str) -> Select[Money]:
 
 
 def allowance_left(cycle_id: int) -> Money:
-    """How much projects may still take beyond the adopted round's budget, as it froze that."""
+    """Return the unused part of the adopted round's overshoot allowance; zero if it has none."""
     row = db.session.execute(*_select_allowance_left(cycle_id)).first()
     if row is None or not row[1]:
         return ZERO
@@ -81,13 +81,13 @@ def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
 
 
 def overshot(cycle_id: int) -> Money:
-    """What went beyond the budgets of a cycle's rounds, void ones too: the database counts it against each."""
+    """Return the total overshoot posted in a cycle, including for voided rounds, as the trigger counts it."""
     taken = select(func.sum(Posting.amount)).where(Posting.cycle_id == cycle_id, Posting.act == "overshoot")
     return Money(_fen(db.session.scalar(taken) or 0))
 
 
 def balances(owner_id: int) -> dict[str, Money]:
-    """What each account of a cycle (its own only) or of a project holds."""
+    """Return the balances of a project's accounts, or a cycle's own accounts, keyed by kind."""
     return {row[0]: row[1] for row in db.session.execute(*_select_balances(owner_id))}
 
 
@@ -97,7 +97,7 @@ def _select_balances(owner_id: int) -> Select[str, Money]:
 
 
 def balances_by_kind(cycle_id: int) -> dict[str, Money]:
-    """What a cycle's accounts hold by kind, its projects' added."""
+    """Return a cycle's balances by account kind, including the accounts of its projects."""
     return {row[0]: Money(int(_fen(row[1]))) for row in db.session.execute(*_by_kind(cycle_id))}
 
 
@@ -112,7 +112,7 @@ def _fen(value: object) -> int:
 
 
 class Line(NamedTuple):
-    """One posting as the statement shows it."""
+    """A posting with its account kinds and subject, for display."""
 
     number: int
     at: datetime
@@ -152,7 +152,10 @@ def postings(
     about: str = "",
     span: tuple[datetime, datetime] | None = None,
 ) -> Sequence[Line]:
-    """A cycle's postings, newest first, before a number (0: from the newest); of one project, of a stretch of time."""
+    """Return a page of a cycle's postings, newest first, numbered below `before` (0 for the first page).
+
+    `about` filters by project code and `span` by a half-open time range.
+    """
     query, given = _newest(cycle_id, limit)
     if before:
         query = query.where(Posting.number < before)
@@ -169,14 +172,14 @@ def _newest(cycle_id: int, limit: int) -> Any:
 
 
 def between(cycle_id: int, since: datetime, until: datetime) -> Sequence[Line]:
-    """A cycle's postings of a stretch of time, oldest first: for the monthly disclosure."""
+    """Return a cycle's postings from `since` to before `until`, oldest first."""
     query = _lines().where(Posting.cycle_id == cycle_id, Posting.at >= since, Posting.at < until)
     query = query.order_by(Posting.number)
     return [Line(*row) for row in db.session.execute(query)]
 
 
 def stretch(cycle_id: int) -> tuple[datetime, datetime] | None:
-    """When a cycle's first and newest posting were; None without any."""
+    """Return the times of a cycle's first and latest postings, or None if it has none."""
     row: Any = db.session.execute(*_stretch(cycle_id)).one()
     return None if row[0] is None else (row[0], row[1])
 
@@ -187,7 +190,7 @@ def _stretch(cycle_id: int) -> Select[datetime, datetime]:
 
 
 def next_number(cycle_id: int) -> int:
-    """The number of a cycle's next posting."""
+    """Return the number for a cycle's next posting."""
     return (db.session.scalar(*_next_number(cycle_id)) or 0) + 1
 
 
@@ -197,7 +200,7 @@ def _next_number(cycle_id: int) -> Select[int]:
 
 
 def total(subject_id: int, *acts: str) -> Money:
-    """What acts moved for one subject in all."""
+    """Return the sum of a subject's postings of the given transaction kinds."""
     return Money(_fen(db.session.scalar(*_total(subject_id, acts)) or 0))
 
 
@@ -207,12 +210,12 @@ def _total(subject_id: int, acts: Sequence[str]) -> Select[Money]:
 
 
 def disclosed_months() -> frozenset[str]:
-    """The months already disclosed, as the clock's keys."""
+    """Return the job keys (`cycle id:YYYY-MM`) of the monthly statements already published."""
     return frozenset(db.session.scalars(select(DueWork.key).where(DueWork.job == "funds.month")))
 
 
 def newest_posting(now: datetime) -> int | None:
-    """The id of the last posting that `months` sees."""
+    """Return the id of the latest posting before `now`, or None."""
     newest: int | None = db.session.scalar(*_newest_posting(now))
     return newest
 
@@ -223,7 +226,7 @@ def _newest_posting(now: datetime) -> Select[int]:
 
 
 def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
-    """Each cycle with postings before this month's statement: when its first and last posting were."""
+    """Return (cycle id, first posting time, last posting time) for each cycle with postings before `now`."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_months(now)) if row[1] is not None]
 
 
@@ -237,7 +240,7 @@ def _months(now: datetime) -> Select[int, datetime | None, datetime]:
 
 
 class Rest(NamedTuple):
-    """A round budget that nobody can claim any more: the cycle, its last reserving, since when."""
+    """An unclaimed round budget: its cycle, the id of its last `reserve` posting and when it became releasable."""
 
     cycle_id: int
     reserving: int
@@ -245,12 +248,15 @@ class Rest(NamedTuple):
 
 
 def rests() -> Sequence[Rest]:
-    """Cycles whose reserved money may go back: its round is void, or a D3 let go since, and no proposal waits."""
+    """Return the unclaimed round budgets that can be released.
+
+    The round must be void or notice D3 over, with no proposal still pending and the funds not frozen.
+    """
     return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
 
 
 def any_rest() -> Exists:
-    """That there may be `rests`: money is reserved in a cycle with a D3. Sought among the accounts with money."""
+    """Return a cheap SQL pre-check for `rests`: some cycle with a D3 notice still has reserved money."""
     d3 = select(Notice.id).where(Notice.cycle_id == LedgerAccount.owner_id, Notice.kind == "D3").limit(1)
     reserved = select(LedgerAccount.id).where(
         LedgerAccount.kind == "reserved", LedgerAccount.balance > inline_literal(0)
@@ -259,7 +265,7 @@ def any_rest() -> Exists:
 
 
 def has_rest(cycle_id: int) -> bool:
-    """Whether it is one of `rests`."""
+    """Return whether the cycle has an unclaimed round budget that can be released."""
     query, _ = _rests()
     return db.session.execute(query.where(LedgerAccount.owner_id == cycle_id)).first() is not None
 
@@ -281,7 +287,8 @@ def _rests() -> Select[int, int, datetime | None]:
         .correlate(LedgerAccount)
         .exists()
     )
-    all_deferred = (  # upheld against the whole notice: none of its gates ever opens
+    # An objection upheld against the entire notice means none of its subjects is ever released.
+    all_deferred = (
         select(func.min(Objection.decided_at))
         .where(Objection.notice_id == Notice.id, Objection.subject_id.is_(None))
         .where(Objection.outcome == "substance", Notice.posted_at >= Posting.at)
@@ -308,12 +315,15 @@ def _rests() -> Select[int, int, datetime | None]:
 
 
 def under_review(cycle_id: int) -> Money:
-    """What was resolved for proposals that are refused, and that the district may still approve."""
+    """Return the voted cost of the cycle's refused proposals that the district may still approve."""
     return _resolved(cycle_id, "refused", "reconsidering")
 
 
 def promised(cycle_id: int) -> Money:
-    """What a round may still need of the urgent reserve: its allowance, once counted what its winners lack."""
+    """Return how much of the urgent reserve the cycle's round may still need.
+
+    This is its overshoot allowance before the count, and the winners' shortfall within that allowance after it.
+    """
     allowed = (
         select(Round.budget, Round.overshoot, Round.state)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -338,12 +348,12 @@ def _resolved(cycle_id: int, *states: str) -> Money:
 
 
 def is_unfinished(cycle_id: int) -> bool:
-    """Whether money of a cycle waits for somebody: reserved, committed, frozen. Projects say it of their contracts."""
+    """Return whether a cycle has reserved, committed or frozen money. Contracts are checked by another hook."""
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """The same as a condition, for the clock."""
+    """Return a SQL condition that a cycle has reserved, committed or frozen money."""
     query = select(LedgerAccount.id).where(
         LedgerAccount.cycle_id == cycle_id,
         LedgerAccount.kind.in_(("reserved", "committed")),
@@ -353,7 +363,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 class Wrong(NamedTuple):
-    """An account whose balance is not the sum of its postings, or is below zero."""
+    """An account whose balance is invalidly negative or differs from the sum of its postings."""
 
     account_id: int
     cycle_id: int
@@ -363,7 +373,7 @@ class Wrong(NamedTuple):
 
 
 def reconcile() -> list[Wrong]:
-    """Add up every posting again, without the triggers' help; what differs (doctor, invariant 8)."""
+    """Recompute every balance from its postings and return the accounts that are wrong (invariant 8)."""
     received = select(Posting.debit_id.label("account"), Posting.amount.label("fen"))
     given = select(Posting.credit_id, -Posting.amount)
     every = union_all(received, given).subquery()
@@ -384,7 +394,7 @@ def reconcile() -> list[Wrong]:
 
 
 def all_of(subject_id: int) -> Sequence[Line]:
-    """Every posting about one subject, oldest first."""
+    """Return all postings about a subject, oldest first."""
     return [
         Line(*row)
         for row in db.session.execute(_lines().where(Posting.subject_id == subject_id).order_by(Posting.id))

@@ -1,7 +1,7 @@
-"""The accounts, and which act may move money from which to which: one table, kept by the database too.
+"""Ledger accounts, the allowed flows between them (also enforced by a trigger) and pure calculations.
 
-A posting's debit account receives, its credit account gives. `balance` is what an account received less
-what it gave: never below zero, except a source's (`SOURCES`): money that came from outside the cycle.
+A posting moves money from its credit account to its debit account. A balance is money received less money given.
+Only `SOURCES`, which represent money from outside the cycle, are ever negative.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ ACCOUNTS = {
     "carried": N_("结转下年"),
     "contributed": N_("居民和社会出资"),
 }
-"""What people read for each account."""
+"""Labels for the account kinds."""
 OF_PROJECT = frozenset({"committed", "contracted", "retention", "paid", "contributed"})
-"""Accounts every project has for itself: no project can spend another's money."""
+"""Account kinds that each project has separately, so that none can spend another's money."""
 SOURCES = frozenset({"grant", "brought", "contributed"})
-"""Where money comes from: their balance is what came from outside, as a number below zero."""
+"""Accounts for money from outside; their balance is the negated total received."""
 
 FLOWS: tuple[tuple[str, str, str], ...] = (
-    # act, gives (credit), receives (debit)
+    # (transaction kind, source/credit account, destination/debit account)
     ("open", "grant", "pool"),
     ("open", "pool", "variation_reserve"),
     ("open", "pool", "urgent_reserve"),
@@ -86,7 +86,7 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("strike", "returned", "pool"),
     ("strike", "pool", "grant"),
 )
-"""Every way money may go (invariant 8)."""
+"""Every allowed flow of money (invariant 8)."""
 STRUCK = {
     ("committed", "contributed"): "contribute",
     ("pool", "paid"): "reclaim",
@@ -94,7 +94,7 @@ STRUCK = {
     ("returned", "pool"): "return",
     ("pool", "grant"): "top_up",
 }
-"""The act that a counter-entry takes back, by the accounts that give and receive in it."""
+"""The transaction kind that a reversal undoes, keyed by the reversal's (source, destination) accounts."""
 
 ACT_WORDS = {
     "open": N_("年度启动"),
@@ -120,7 +120,7 @@ ACT_WORDS = {
     "reverse": N_("冲回付款"),
     "strike": N_("冲销记错的登记"),
 }
-"""What people read for each act."""
+"""Labels for the transaction kinds."""
 assert {act for act, _, _ in FLOWS} == set(ACT_WORDS)
 assert {name for _, a, b in FLOWS for name in (a, b)} == set(ACCOUNTS)
 
@@ -137,17 +137,17 @@ GROUNDS_NEEDED = Refusal(
 
 
 def beyond(cost: Money, reserved: Money, allowance: Money) -> Money:
-    """What an approved cost lacks in the round's budget, where the round's frozen allowance covers it; else 0."""
+    """Return the shortfall of `reserved` against `cost` if `allowance` covers it, otherwise zero."""
     lacking = cost - reserved
     return lacking if ZERO < lacking <= allowance else ZERO
 
 
 @renamed(held="balances")
 def split(amount: Money, balances: Sequence[Money]) -> list[Money]:
-    """`amount` back to its sources in proportion to what each has in it (`balances`), exact to the fen.
+    """Split `amount` in proportion to `balances`, exactly to the fen.
 
-    What rounding down leaves over goes fen by fen to the largest remainders, the earlier source first; no source
-    gets more than it has, as long as `amount` is no more than all have together.
+    Leftover fen go to the largest remainders, earlier sources first. No share exceeds its balance as long as
+    `amount` does not exceed their total.
     """
     whole = sum(one.fen for one in balances)
     if not whole:
@@ -160,7 +160,7 @@ def split(amount: Money, balances: Sequence[Money]) -> list[Money]:
 
 @renamed(held="balances")
 def take(amount: Money, balances: Mapping[str, Money]) -> dict[str, Money]:
-    """`amount` out of several accounts, emptied one after the other."""
+    """Return how much of `amount` to take from each account, emptying them in order."""
     taken = {}
     for kind, money in balances.items():
         taken[kind] = min(money, amount)
@@ -169,12 +169,12 @@ def take(amount: Money, balances: Mapping[str, Money]) -> dict[str, Money]:
 
 
 def paper_number(typed: str) -> str:
-    """A document's number as it is compared: whatever its brackets, width, spaces and zeros before a number."""
+    """Normalise a document number for comparison, ignoring brackets, width, spaces and leading zeros."""
     plain = "".join(normalize("NFKC", typed).split()).upper()
     plain = re.sub("[第号]", "", re.sub(r"(?<=\d)[第号]+(?=\d)", "-", plain))  # zh only
     return " ".join(part.lstrip("0") or "0" for part in re.findall(r"\d+|[^\W\d_]+", plain))
 
 
 def bank_reference(typed: str) -> str:
-    """The number of a bank's slip as it is compared: its letters and digits, however they are grouped."""
+    """Normalise a bank reference for comparison to its upper-case letters and digits."""
     return "".join(filter(str.isalnum, normalize("NFKC", typed))).upper()

@@ -1,4 +1,4 @@
-"""The money of a cycle, for everybody: where it is, every posting, and whether it adds up."""
+"""Public views of a cycle's money and postings."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none
 
 NEWEST = 5
-"""How many postings the first page shows; all of them have a page of their own."""
+"""The number of postings shown on the overview page."""
 
 
 @bp.get("/c/<place>/<int:year>/money")
 @allow("funds.read")
 def money(place: str, year: int) -> Any:
-    """Where the money of a year is."""
+    """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
     community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     made = add_up(closing_queries.moved(cycle.id))
     return render_template(
@@ -54,7 +54,7 @@ def money(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/money/postings")
 @allow("funds.read")
 def postings(place: str, year: int) -> Any:
-    """Every posting of a year, newest first; of one month, of one project."""
+    """List a cycle's postings, newest first, optionally filtered by month or project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     month, about = request.args.get("month", ""), request.args.get("project", "")[:80]
     span, before = months.named(month), paging.after_id("before")

@@ -1,1 +1,5 @@
-"""Invoices (发票): read from the electronic file, compared with the claim, listed for finance."""
+"""Invoices (发票) behind payment requests.
+
+Owns parsing electronic invoices, checking them against the request and the invoice register. Start with `rules.py`;
+the parser is `reading.py`.
+"""

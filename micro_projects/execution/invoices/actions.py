@@ -1,4 +1,4 @@
-"""What an invoice says is kept beside the claim it stands behind, once both agree."""
+"""Commands to store, complete and correct the invoice details of a payment request."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datetime) -> None:
-    """With the request that names it; refused when it speaks of another firm, number or sum."""
+    """Store a payment request's invoice details. Raises `Refused` if they do not match the request."""
     _require_fitting(request, firm, details, now)
     db.session.add(
         Invoice(
@@ -49,7 +49,7 @@ def _require_fitting(request: PaymentRequest, firm: Contractor, details: Details
 def correct(
     by: Actor, project: Project, request: PaymentRequest, details: Details, reason: str, now: datetime
 ) -> None:
-    """The day or the tax was typed wrongly: both are typed anew from the invoice; what was typed before is kept."""
+    """Add a correction to a manually entered invoice's date and tax; the original values are retained."""
     permit(by, "project.complete_invoice", project.place_id, project.path)
     invoice = queries.of(request).invoice
     require(invoice is not None and not invoice.is_read, rules.NOT_TYPED)
@@ -62,7 +62,7 @@ def correct(
 
 
 def complete(by: Actor, project: Project, request: PaymentRequest, details: Details, now: datetime) -> None:
-    """Whoever checks a request types what the firm left out, from the invoice in hand."""
+    """Store the invoice date and tax that the contractor omitted, entered by staff checking the request."""
     permit(by, "project.complete_invoice", project.place_id, project.path)
     require(not request.used_before and queries.of(request).invoice is None, rules.KNOWN)
     keep(request, queries.firm(request), details, now)

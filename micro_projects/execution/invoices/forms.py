@@ -1,4 +1,4 @@
-"""Forms with an invoice: an electronic one fills in what is empty, and whoever sent it confirms that."""
+"""Forms for payment requests and invoices. An electronic invoice prefills fields for the user to confirm."""
 
 from __future__ import annotations
 
@@ -27,7 +27,11 @@ from micro_projects.web.forms import (
 
 
 def prepare_invoice(stream: IO[bytes]) -> Prepared:
-    """Store an electronic invoice as it came, alone out of its ZIP; a photo or PDF as everywhere."""
+    """Store an uploaded invoice and return it as a prepared file.
+
+    An XML or OFD invoice is stored unchanged, extracted from its ZIP if need be; photos and PDFs are handled like
+    any other upload.
+    """
     start = stream.read(64)
     stream.seek(0)
     if not start.lstrip(b"\xef\xbb\xbf\r\n\t ").startswith((b"PK\x03\x04", b"<")):
@@ -39,7 +43,7 @@ def prepare_invoice(stream: IO[bytes]) -> Prepared:
 
 
 class InvoiceField(UploadField):
-    """An invoice. After `validate` its `said` is there when it is an electronic one."""
+    """An invoice upload field. After validation, `said` holds the parsed data of an electronic invoice."""
 
     prepares = staticmethod(prepare_invoice)
     accepts = ".xml,.ofd,.zip,application/pdf,image/jpeg,image/png,image/webp"
@@ -49,14 +53,14 @@ class InvoiceField(UploadField):
     said: Said | None = None
 
     def pre_validate(self, form: Any) -> None:
-        """Store it, and read what was stored."""
+        """Store the upload and parse it if it is an electronic invoice."""
         super().pre_validate(form)
         if self.prepared and self.prepared.media in (XML, OFD):
             self.said = read(storage.read(self.prepared.token, "document"))[0]
 
 
 class _InvoiceNumber:
-    """Needed, but for the retention: its invoices are those it was kept from."""
+    """A validator that requires an invoice number except for retention, which reuses earlier invoices."""
 
     field_flags: ClassVar[dict[str, bool]] = {"required": True}
 
@@ -66,7 +70,7 @@ class _InvoiceNumber:
 
 
 class RequestPayment(Form):
-    """What for, how much, which invoice."""
+    """The contractor's payment request: purpose, amount and invoice."""
 
     what = RadioField(_l("请款事项"), [require_choice()])
     invoice = InvoiceField(_l("发票"))
@@ -84,10 +88,13 @@ class RequestPayment(Form):
     issued_on = DateField(_l("开票日期"), [Optional()])
     tax = MoneyField(_l("税额"), [Optional()], description=_l("免税的填0。"))
     is_filled = False
-    """Whether the program just filled something in, which nobody has looked at yet."""
+    """Whether fields were just prefilled from the invoice and still need the user's confirmation."""
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """Valid once nothing is missing, and nothing was filled in that is still to be confirmed."""
+        """Validate the form, filling empty fields from an electronic invoice.
+
+        Returns False if any field was filled in, so that the user sees and confirms the values first.
+        """
         valid = super().validate(extra_validators)
         said = self.invoice.said
         if said is not None:
@@ -109,20 +116,20 @@ class RequestPayment(Form):
         return bool(valid) and not self.is_filled
 
     def details(self) -> Details | None:
-        """What is known of the invoice beside its number."""
+        """Return the invoice's date, tax and parsed data, or None if the date or tax is missing."""
         if self.issued_on.data is None or self.tax.data is None:
             return None
         return Details(self.issued_on.data, self.tax.data, self.invoice.said)
 
 
 class CompleteInvoice(Form):
-    """What an invoice says, typed by whoever checks it."""
+    """An invoice's date and tax, entered by the staff member checking it."""
 
     issued_on = DateField(_l("开票日期"), [required()])
     tax = MoneyField(_l("税额"), [required()], description=_l("免税的填0。"))
 
 
 class CorrectInvoice(CompleteInvoice):
-    """The same once more, and why."""
+    """A corrected invoice date and tax, with the reason."""
 
     reason = StringField(_l("更正原因"), [required(), at_most(200), reject_personal_numbers])

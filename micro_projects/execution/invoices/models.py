@@ -1,4 +1,4 @@
-"""What an invoice says beside its number and issuer, which stand with the request it is for."""
+"""Models for invoice details. The invoice number and issuer are stored on the payment request."""
 
 from datetime import date, datetime
 from typing import Any
@@ -12,7 +12,7 @@ from micro_projects.kernel.money import Money
 
 
 class InvoiceCorrection(Base):
-    """The day and the tax of an invoice that was typed, typed anew with a reason. The newest holds."""
+    """A correction to a manually entered invoice's date and tax. The newest one applies."""
 
     __tablename__ = "invoice_correction"
     __table_args__ = (CheckConstraint("tax >= 0", name="tax"), CheckConstraint("reason <> ''", name="reason"))
@@ -34,7 +34,7 @@ def _newest(column: Any, payment_id: Any) -> Any:
 
 
 class Invoice(Base):
-    """An invoice behind one payment request, as it was read or typed."""
+    """The invoice of one payment request, parsed from a file or entered by hand."""
 
     __tablename__ = "invoice"
     __table_args__ = (CheckConstraint("total > 0 AND tax >= 0 AND tax < total", name="sums"),)
@@ -42,27 +42,27 @@ class Invoice(Base):
     payment_id: Mapped[int] = mapped_column(ForeignKey("payment_request.id"), primary_key=True)
     issued_on: Mapped[date] = mapped_column()
     seller: Mapped[str]
-    """The seller's name as the invoice writes it."""
+    """The seller's name as printed on the invoice."""
     buyer: Mapped[str | None]
     """The buyer's name on an electronic invoice. NULL for typed invoices and those stored before schema 0051."""
     buyer_code: Mapped[str | None]
     total: Mapped[Money]
-    """What is to be paid, tax included."""
+    """The total including tax."""
     tax: Mapped[Money] = mapped_column()
     is_read: Mapped[bool]
-    """Whether the program read it from the electronic invoice; else somebody typed it."""
+    """True if parsed from an electronic invoice, False if entered by hand."""
     at: Mapped[datetime]
     corrected_because: Mapped[str | None] = column_property(_newest(InvoiceCorrection.reason, payment_id))
     right_day: Mapped[date] = column_property(
         func.coalesce(_newest(InvoiceCorrection.issued_on, payment_id), issued_on)
     )
-    """`issued_on` as it was corrected last."""
+    """`issued_on` after the latest correction."""
     right_tax: Mapped[Money] = column_property(func.coalesce(_newest(InvoiceCorrection.tax, payment_id), tax))
 
 
 append_only("invoice")
 append_only("invoice_correction")
-# A correction is held to what its invoice was: the tax is below the sum. What was read from a file is not typed over.
+# Only manually entered invoices can be corrected, and the tax must stay below the total.
 add_check_trigger(
     "invoice_correction_typed",
     "invoice_correction",

@@ -1,4 +1,4 @@
-"""Reading invoices: one payment's, and the register of a place."""
+"""Queries for a payment's invoice and for an area's invoice register."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ from micro_projects.kernel.refusal import Refused
 
 
 class Known(NamedTuple):
-    """What is known of a request's invoice, and the file that came with it."""
+    """A payment request's invoice details and uploaded file; either may be None."""
 
     invoice: Invoice | None
     file: File | None
 
 
 def of(request: PaymentRequest) -> Known:
-    """One statement."""
+    """Return a payment request's invoice details and uploaded file."""
     return Known(*db.session.execute(*_select_of(request.id)).one())
 
 
@@ -52,14 +52,17 @@ def _select_of(request_id: int) -> Select[Invoice, File]:
 
 
 class Buyer(NamedTuple):
-    """Whom an invoice is made out to; empty when that could not be read."""
+    """The buyer named on an invoice; empty if unknown."""
 
     name: str = ""
     code: str = ""
 
 
 def read_buyer(known: Known) -> Buyer:
-    """The stored buyer. Electronic invoices from before schema 0051 have none, so their file is read again."""
+    """Return the buyer of an electronic invoice; empty if it was entered by hand or cannot be read.
+
+    Invoices from before schema 0051 have no stored buyer, so their file is parsed again.
+    """
     invoice, file = known
     if invoice is None or not invoice.is_read:
         return Buyer()
@@ -75,7 +78,10 @@ def read_buyer(known: Known) -> Buyer:
 
 
 def find_paying_bodies(path: str) -> list[PayingBody]:
-    """The owner of the account that pays for a place; until one is registered, the sub-district or the community."""
+    """Return the bodies to which invoices for the area `path` may be addressed.
+
+    This is the holder of the nearest paying account or, if none is registered, the sub-district and community.
+    """
     in_use = (PayingAccount.place_id == Place.id) & PayingAccount.closed_at.is_(None)
     rows = db.session.execute(
         select(Place.name, Place.level, PayingAccount.holder)
@@ -90,14 +96,14 @@ def find_paying_bodies(path: str) -> list[PayingBody]:
 
 
 def firm(request: PaymentRequest) -> Contractor:
-    """Whose invoice it is."""
+    """Return the contractor that issued a payment request's invoice."""
     return db.session.scalars(
         select(Contractor).where(Contractor.credit_code == request.invoice_issuer)
     ).one()
 
 
 def awarded_at(request: PaymentRequest) -> datetime:
-    """When the work that it asks money for was given to the firm."""
+    """Return when the work behind a payment request was assigned, by award or repair order."""
     if request.mending_id is not None:
         return db.session.get_one(Mending, request.mending_id).at
     query = select(Award.at).join(Contract, Contract.award_id == Award.id)
@@ -105,7 +111,7 @@ def awarded_at(request: PaymentRequest) -> datetime:
 
 
 class Registered(NamedTuple):
-    """One invoice of the register."""
+    """A row of the invoice register."""
 
     request: PaymentRequest
     invoice: Invoice | None
@@ -115,9 +121,9 @@ class Registered(NamedTuple):
 
 
 def register(path: str, since: datetime, until: datetime) -> Sequence[Registered]:
-    """Every invoice that was handed in for a place and below it in a stretch of time: one statement.
+    """Return the invoices submitted at or below the area `path` from `since` to before `until`.
 
-    One that was handed in again stands there once, with its newest request.
+    A resubmitted invoice appears once, with its newest request.
     """
     query = (
         select(PaymentRequest, Invoice, Contractor.name, SubjectRow.code, Project.title)

@@ -1,8 +1,8 @@
-"""What an electronic invoice says of itself. Pure; nothing in it is trusted to be small, whole or harmless.
+"""A pure parser for electronic invoices. The input is untrusted, so its size and structure are limited.
 
-数电票 come as XML, as OFD (GB/T 33190: a ZIP of XML, whose tags say which text of the page is which field), or as the
-ZIP that the tax service hands out with both. Older invoices carry their XML inside the OFD, in the tax
-service's format or as XBRL. The tax service's signature is not checked.
+Fully digital invoices (数电票) come as XML, as OFD (GB/T 33190: a ZIP of XML whose tags map page text to fields) or
+as the tax service's ZIP containing both. Older invoices embed their XML in the OFD, in the tax service's format or
+as XBRL. The tax service's signature is not verified.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 MOST_PARTS, LARGEST_PART = 400, 4 * 1024 * 1024
-"""An invoice of hundreds of lines has some dozen parts, none above a megabyte."""
+"""Even an invoice with hundreds of lines has only a few dozen parts, none over a megabyte."""
 NOT_AN_INVOICE = Refusal(
     "not_an_invoice",
     N_("这个文件里没有读出电子发票。"),
@@ -51,13 +51,13 @@ FIELDS = {
     "total": ("TotalTax-includedAmount", "TaxInclusiveTotalAmount", "TaxIncludedAmountInFigures"),
     "tax": ("TotalTaxAm", "TaxTotalAmount", "TotalTaxAmount"),
 }
-"""What the tax service's formats call each field: that of 2023, that of 2019, and XBRL."""
+"""Element names for each field in the tax service's 2023 and 2019 formats and in XBRL."""
 _NEGATIVE = re.compile(r"[¥￥\s]*[-−－]")
 
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """An invoice's own words."""
+    """The fields parsed from an electronic invoice."""
 
     number: str
     issued_on: date
@@ -70,7 +70,10 @@ class Said:
 
 
 def read(body: bytes) -> tuple[Said, bytes]:
-    """What it says, and the very file that says so: out of a ZIP the invoice alone."""
+    """Parse an XML, OFD or ZIP invoice and return its fields and the invoice file itself (unzipped).
+
+    Raises `Refused` (422) if it is not an invoice or is a red (negative) invoice.
+    """
     try:
         if not body.startswith(b"PK"):
             require(len(body) <= LARGEST_PART, NOT_AN_INVOICE)
@@ -94,7 +97,7 @@ def _listed(parts: ZipFile) -> list[ZipInfo]:
 
 
 def _part(parts: ZipFile, one: ZipInfo) -> bytes:
-    """Its bytes; never more are unpacked than an invoice can have."""
+    """Return a ZIP member's bytes; raise `Refused` rather than unpack more than `LARGEST_PART`."""
     with parts.open(one) as stream:
         body = stream.read(LARGEST_PART + 1)
     require(len(body) <= LARGEST_PART, NOT_AN_INVOICE)
@@ -102,7 +105,7 @@ def _part(parts: ZipFile, one: ZipInfo) -> bytes:
 
 
 def _of_package(parts: ZipFile) -> tuple[Said, bytes]:
-    """The first invoice among what was handed out together: the XML, which is the original, before the OFD."""
+    """Return the fields and bytes of the first invoice in a ZIP, preferring the original XML to the OFD."""
     wanted = [
         one
         for end in (".xml", ".xbrl", ".ofd")
@@ -143,7 +146,7 @@ def _of_ofd(parts: ZipFile) -> Said:
     assert tags is not None
     pages = [one for one in listed if re.search(r"/Pages/[^/]+/Content\.xml$", one.filename)]
     written: dict[str, str] = {}
-    for page in pages[:3]:  # what is asked for stands on the first
+    for page in pages[:3]:  # The fields needed are on the first page.
         for element in _every(parse(_part(parts, page))[1]):
             if element.name == "TextObject":
                 written.setdefault(element.attributes.get("ID", ""), "".join(_codes(element)))
@@ -168,7 +171,7 @@ def _every(element: Element) -> Iterator[Element]:
 
 
 def _texts(root: Element) -> dict[str, str]:
-    """Each name's first text."""
+    """Return the first non-empty text of each element name in the tree."""
     found: dict[str, str] = {}
     for one in _every(root):
         if one.text:
@@ -177,13 +180,14 @@ def _texts(root: Element) -> dict[str, str]:
 
 
 def _said(texts: dict[str, str]) -> Said:
-    """The fields out of texts by name; refused when one is missing that every invoice has."""
+    """Build the invoice fields from element texts. Raises `Refused` if a mandatory field is missing."""
     told = {field: next((texts[n] for n in names if n in texts), "") for field, names in FIELDS.items()}
     day = re.match(r"(\d{4})\D?(\d{1,2})\D?(\d{1,2})", told["on"])
     require(day and told["number"] and told["total"] and told["seller"], NOT_AN_INVOICE)
     assert day is not None
     require(not _NEGATIVE.match(told["total"]), RED_INVOICE)
-    tax = Money.parse(told["tax"]) if re.search(r"\d", told["tax"]) else ZERO  # free of tax: *** or 免税
+    # Tax-exempt invoices show *** or 免税.
+    tax = Money.parse(told["tax"]) if re.search(r"\d", told["tax"]) else ZERO
     year, month, of_month = (int(part) for part in day.groups())
     return Said(
         re.sub(r"\s", "", told["number"]),

@@ -1,4 +1,4 @@
-"""An electronic invoice beside the claim it stands behind: pure."""
+"""Pure checks of an invoice against its payment request and the paying body."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ NOT_TYPED = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Details:
-    """What somebody confirmed of an invoice; `said` is what the electronic one says."""
+    """An invoice's date and tax as confirmed by the user; `said` is the parsed electronic invoice, if any."""
 
     issued_on: date
     tax: Money
@@ -69,7 +69,10 @@ class Details:
 
 
 def compare(details: Details, firm: tuple[str, str], number: str, amount: Money, today: date) -> None:
-    """Refuse an invoice that speaks of another firm, number or sum than the claim. `firm` is its name and code."""
+    """Raise `Refused` if the invoice's seller, number, total, date or tax does not fit the payment request.
+
+    `firm` is the contractor's (name, credit code).
+    """
     said, (name, code) = details.said, firm
     if said is not None:
         theirs, ours = (said.seller_code, code) if said.seller_code else (said.seller, name)
@@ -88,20 +91,20 @@ _OFFICE = "(?:居委会|居民委员会|村委会|民委员会|委会|工作站|
 
 @dataclass(frozen=True, slots=True)
 class PayingBody:
-    """Who pays for a project, and so whom its invoices must be made out to."""
+    """The body that pays for a project and must be the buyer on its invoices."""
 
     places: Sequence[str]
-    """Names from the district down to the place that pays."""
+    """Area names from the district down to the paying area."""
     holder: str = ""
     """The holder of its paying account, if one is registered."""
 
     @property
     def name(self) -> str:
-        """The name to show."""
+        """The display name: the account holder, otherwise the area."""
         return self.holder or self.places[-1]
 
     def matches(self, buyer: str) -> bool:
-        """Whether `buyer` is the account holder or the place's office, as in 深圳市青禾区福田坊街道办事处."""
+        """Return whether `buyer` is the account holder or the area's office, as in 深圳市青禾区福田坊街道办事处."""
         *above, own = (re.escape(plain_name(place)) for place in self.places)
         official = _REGION + "".join(f"(?:{place})?" for place in above) + own + _OFFICE
         name = plain_name(buyer)
@@ -109,7 +112,10 @@ class PayingBody:
 
 
 def check_buyer(buyer: str, bodies: Sequence[PayingBody]) -> Condition:
-    """The payment condition on the buyer. It is public, so it never names a wrong buyer, who may be a person."""
+    """Return the payment condition that the invoice's buyer is a paying body.
+
+    Its text is public, so it never names a wrong buyer, who may be an individual.
+    """
     if any(body.matches(buyer) for body in bodies):
         return Condition(True, N_("发票的购买方是付款单位。"))
     text = N_("发票的购买方不是付款单位（%(payer)s），暂不能付款。请退回这笔请款，重开发票。")

@@ -1,4 +1,4 @@
-"""Where whoever checks a payment types what the firm left out of its invoice."""
+"""Views in which staff complete or correct the invoice details of a payment request."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from micro_projects.web.context import get_actor
 @bp.route("/projects/<code>/payments/<int:number>/invoice", methods=["GET", "POST"])
 @allow("project.complete_invoice")
 def complete_invoice(code: str, number: int) -> Any:
-    """The day and the tax of an invoice on paper."""
+    """Show and handle the form for entering a paper invoice's date and tax."""
     project, form = projects.project(code), CompleteInvoice()
     request = projects.payment(project.id, number)
     return handle_project_form(
@@ -44,7 +44,7 @@ def complete_invoice(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/payments/<int:number>/invoice/correct", methods=["GET", "POST"])
 @allow("project.complete_invoice")
 def correct_invoice(code: str, number: int) -> Any:
-    """One of them was typed wrongly."""
+    """Show and handle the form for correcting a manually entered invoice date or tax."""
     project, form = projects.project(code), CorrectInvoice()
     request = projects.payment(project.id, number)
 

@@ -1,4 +1,4 @@
-"""X5: evidence by the contractor, inspected by a supervisor, verified by a worker; progress disclosed (E2)."""
+"""Commands for milestones (X5): the contractor submits, a supervisor inspects and a worker verifies."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没
 
 
 def deliver(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> Evidence:
-    """The contractor shows what was done, with the photos and documents gathered for it."""
+    """Submit a milestone with its uploaded files as the contractor, notify the supervisors and return the evidence."""
     permit(by, "project.deliver", project.place_id, project.path)
     parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)
@@ -70,9 +70,9 @@ def inspect(
     *,
     untrue: bool = False,
 ) -> None:
-    """A supervisor drawn for the project looked; passed on to the worker, or back with a reason.
+    """Record a supervisor's inspection: pass the milestone on for verification or return it with a reason.
 
-    Where what was shown is `untrue`, the firm's suspension goes on notice as well (E7).
+    If it is returned as `untrue` (false evidence), the contractor is also put up for suspension (E7).
     """
     permit(by, "project.inspect", project.place_id, project.path)
     parties.require_supervisor(by, project)
@@ -103,7 +103,11 @@ def verify(
     *,
     untrue: bool = False,
 ) -> None:
-    """A worker confirms, neither the one who did it nor the one who inspected it; `untrue` as for `inspect`."""
+    """Record a community worker's verification: mark the milestone verified or return it with a reason.
+
+    The worker must not have submitted or inspected it. Returning it as `untrue` also puts the contractor up for
+    suspension (E7).
+    """
     permit(by, "project.verify", project.place_id, project.path)
     require(by.id not in (milestone.delivered_by, milestone.inspected_by), refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
@@ -179,7 +183,10 @@ def _return(
 
 
 def disclose_progress(by: Actor, project: Project, start: datetime, end: datetime, now: datetime) -> None:
-    """E2: a local month in words and figures, drafted from what is kept; silence is told as such."""
+    """Post a project's generated progress notice (E2) for the local month from `start` to `end`.
+
+    Does nothing if the project has no contract or is past the states in which it reports.
+    """
     permit(by, "project.disclose_progress", project.place_id, project.path)
     contract = queries.contract(project.id)
     if contract is None or project.state not in rules.REPORTED or queries.stood_accepted(project.id, end):

@@ -1,4 +1,4 @@
-"""X5: photos and documents are added one after the other, and handed in together with the words."""
+"""Commands to upload and withdraw a milestone's evidence files before it is submitted (X5)."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.web.access import permit
 
 MOST = 20
-"""Photos and documents of one showing."""
+"""The maximum number of files in one submission."""
 
 
 def add(
@@ -33,7 +33,10 @@ def add(
     show_spot: bool,
     now: datetime,
 ) -> EvidenceFile:
-    """The contractor adds one; where it was taken is kept only when they say so (`show_spot`)."""
+    """Add a photo or document to a milestone's draft evidence and return its row.
+
+    The photo's GPS position from `told` is stored only if `show_spot` is set.
+    """
     _permit(by, project, milestone)
     have = len(evidence_queries.gathered(milestone.id))
     require(have < MOST, refusals.ENOUGH_FILES, most=MOST)
@@ -56,7 +59,7 @@ def add(
 
 
 def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now: datetime) -> None:
-    """One is taken out again before it was handed in."""
+    """Remove a file from a milestone's draft evidence. Raises `Refused` (404) if it is not in the draft."""
     _permit(by, project, milestone)
     rows = {file.token: row for row, file in evidence_queries.gathered(milestone.id)}
     row = require_found(rows.get(token), refusals.NO_SUCH_PART)
@@ -73,7 +76,7 @@ def _permit(by: Actor, project: Project, milestone: Milestone) -> None:
 
 
 def hand_in(evidence: Evidence) -> list[File]:
-    """What was gathered for a milestone goes with its showing, and everybody may see it from now on."""
+    """Attach the milestone's draft files to the submitted evidence, make them public and return them."""
     handed = []
     for row, file in evidence_queries.gathered(evidence.milestone_id):
         row.evidence_id, file.public = evidence.id, True

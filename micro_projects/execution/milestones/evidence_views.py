@@ -1,4 +1,4 @@
-"""X5: the contractor shows what was done: photos and documents one after the other, then the words."""
+"""Views in which the contractor uploads evidence and submits a milestone (X5)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 @bp.route("/projects/<code>/milestones/<int:number>/deliver", methods=["GET", "POST"])
 @allow("project.deliver")
 def deliver(code: str, number: int) -> Any:
-    """What was gathered, one more, and handing it in."""
+    """Show a milestone's draft evidence and handle its submission by the contractor."""
     project, form = queries.project(code), Deliver()
     one = queries.milestone(project.id, number)
     attached = evidence_queries.gathered(one.id)
@@ -50,7 +50,7 @@ def deliver(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/milestones/<int:number>/files", methods=["GET", "POST"])
 @allow("project.deliver")
 def add_file(code: str, number: int) -> Any:
-    """One photo or document more."""
+    """Show and handle the form for adding a photo or document to a milestone's draft evidence."""
     project, form = queries.project(code), EvidenceForm()
     one = queries.milestone(project.id, number)
     require_theirs(project, "project.deliver")
@@ -66,7 +66,7 @@ def add_file(code: str, number: int) -> Any:
         )
 
     def do(at: datetime) -> None:
-        assert form.file.prepared is not None  # the field is required
+        assert form.file.prepared is not None  # The field is required.
         added = (form.alt.data or "", form.file.told, form.spot.data)
         milestone_evidence_actions.add(get_actor(), project, one, form.file.prepared, *added, at)
 
@@ -78,7 +78,7 @@ def add_file(code: str, number: int) -> Any:
 @bp.post("/projects/<code>/milestones/<int:number>/files/<token>/withdraw")
 @allow("project.deliver")
 def withdraw_file(code: str, number: int, token: str) -> Any:
-    """Take one out again."""
+    """Remove a file from a milestone's draft evidence and redirect to the submission page."""
     forget_submissions()
     project = queries.project(code)
     one = queries.milestone(project.id, number)

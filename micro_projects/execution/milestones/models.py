@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class EvidenceFile(Base):
-    """One photo or document (佐证附件). Not handed in yet, only the contractor and the offices see it."""
+    """An evidence photo or document (佐证附件). Until it is submitted, only the contractor and staff can see it."""
 
     __tablename__ = "evidence_file"
     __table_args__ = (
@@ -24,25 +24,25 @@ class EvidenceFile(Base):
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
     milestone_id: Mapped[int] = mapped_column(ForeignKey("milestone.id"), index=True)
     evidence_id: Mapped[int | None] = mapped_column(ForeignKey("evidence.id"), index=True)
-    """With which showing it was handed in."""
+    """The submission it belongs to; None while it is a draft."""
     taken_at: Mapped[datetime | None]
-    """As the photo itself says; none when it says nothing."""
+    """From the photo's metadata; None if absent."""
     lon: Mapped[int | None]
-    """Millionths of a degree; only when whoever added it ticked that."""
+    """In millionths of a degree; stored only with the uploader's consent."""
     lat: Mapped[int | None]
     withdrawn_at: Mapped[datetime | None]
-    """Taken out again before it was handed in."""
+    """When it was removed from the draft."""
 
 
 class Milestone(HasState, Base):
-    """A part of a contract (节点): its weight, date, evidence asked for, and what is paid for it."""
+    """A milestone (节点) of a contract, with its weight, due date, required evidence and payment."""
 
     __tablename__ = "milestone"
     __table_args__ = (
         UniqueConstraint("contract_id", "number"),
         CheckConstraint("weight BETWEEN 1 AND 100", name="weight"),
         CheckConstraint("amount >= 0", name="amount"),
-        # Invariant 9: nobody checks their own work, and two people check
+        # Invariant 9: submitter, inspector and verifier are three different people.
         CheckConstraint("inspected_by IS NULL OR inspected_by <> delivered_by", name="inspector"),
         CheckConstraint(
             "verified_by IS NULL OR (verified_by <> delivered_by AND verified_by <> inspected_by)",
@@ -62,14 +62,14 @@ class Milestone(HasState, Base):
     number: Mapped[int]
     title: Mapped[str]
     evidence: Mapped[str]
-    """What has to be shown."""
+    """A description of the required evidence."""
     weight: Mapped[int]
-    """Percent of the whole."""
+    """Its share of the work, in percent."""
     amount: Mapped[Money]
     due_on: Mapped[date]
-    """When it is due now."""
+    """The current due date."""
     planned_on: Mapped[date | None] = mapped_column(default=None)
-    """When it was due as signed, once a variation or a suspension has moved it."""
+    """The due date as signed; set once a variation or pause has moved it."""
     delivered_at: Mapped[datetime | None]
     delivered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     inspected_at: Mapped[datetime | None]
@@ -79,7 +79,7 @@ class Milestone(HasState, Base):
 
 
 class Evidence(Base):
-    """What a contractor shows for a milestone (佐证); its photos and documents are `EvidenceFile` rows."""
+    """A contractor's submission for a milestone (佐证); its files are `EvidenceFile` rows."""
 
     __tablename__ = "evidence"
 
@@ -91,7 +91,7 @@ class Evidence(Base):
 
 
 class MilestoneCheck(Base):
-    """One inspection or verification, passed or not, for ever."""
+    """An append-only record of one inspection or verification of a milestone."""
 
     __tablename__ = "milestone_check"
     __table_args__ = (CheckConstraint("kind IN ('inspection','verification')", name="kind"),)
@@ -132,7 +132,7 @@ add_check_trigger(
         "OR COALESCE(NEW.planned_on, NEW.due_on) <> COALESCE(OLD.planned_on, OLD.due_on)"
     ),
 )
-# X4: the payment plan stays within the contract.
+# X4: the payment plan may not exceed the contract amount.
 add_check_trigger(
     "milestone_plan",
     "milestone",

@@ -1,4 +1,4 @@
-"""Plan against actual: where each milestone's dates lie on one line of time (X5), in shares of its length."""
+"""Geometry of the planned-versus-actual milestone timeline (X5), in percent of its length."""
 
 from __future__ import annotations
 
@@ -19,50 +19,50 @@ def count_days_late(due_on: date, completed_at: datetime) -> int:
 
 
 class Stretch(NamedTuple):
-    """A piece of the line: where it begins and how long it is, in per cent."""
+    """A segment of the timeline: its start and width in percent."""
 
     x: float
     width: float
 
 
 class Row(NamedTuple):
-    """One milestone on the line."""
+    """One milestone's row in the timeline."""
 
     milestone: Milestone
     planned: Stretch
-    """From the milestone before it to its own date as signed."""
+    """From the previous milestone to this one's due date as signed."""
     moved: Stretch | None
-    """What variations and suspensions added."""
+    """The extension from variations and pauses."""
     over: Stretch | None
-    """Past its date: until it was verified, or until today."""
+    """The overrun, from the due date until verification or today."""
     done: float | None
-    """When it was verified."""
+    """The position of the verification date."""
     days_late: int
 
     @property
     def is_late(self) -> bool:
-        """Past its date and still to be done by the contractor."""
+        """Whether the milestone is overdue and not yet submitted."""
         return self.days_late > 0 and self.milestone.state == "planned"
 
     @property
     def was_completed_late(self) -> bool:
-        """Verified after its date, whenever the contractor submitted it."""
+        """Whether the milestone was verified after its due date, regardless of when it was submitted."""
         return self.days_late > 0 and self.milestone.state == "verified"
 
     @property
     def awaits_late_check(self) -> bool:
-        """Past its date, submitted, and not verified yet."""
+        """Whether the milestone is past its due date and submitted, but not yet verified."""
         return self.days_late > 0 and self.milestone.state in SUBMITTED
 
     @property
     def was_submitted_in_time(self) -> bool:
-        """The contractor's latest submission came by its date."""
+        """Whether the contractor's latest submission met the due date."""
         at = self.milestone.delivered_at
         return at is not None and not count_days_late(self.milestone.due_on, at)
 
 
 class Plan(NamedTuple):
-    """All rows, and the ends of the line."""
+    """The timeline: its date range, today's position and one row per milestone."""
 
     begins: date
     ends: date
@@ -71,8 +71,9 @@ class Plan(NamedTuple):
 
 
 def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> Plan:
-    """The contract's line: from its first day to its last, or to whatever came later. Work that stands still grows no
-    later: then `now` is when it stopped.
+    """Lay out a contract's milestones on a timeline from its start to its latest relevant date.
+
+    For paused work, pass the time of the pause as `now` so that delays do not grow.
     """
     today = now.astimezone(ZONE).date()
     done = {m.id: m.verified_at.astimezone(ZONE).date() for m in milestones if m.verified_at}
@@ -107,7 +108,7 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
 
 
 def shortened(rows: Sequence[Row], most: int) -> list[Row]:
-    """The few that matter now, in their order: what is late, then what comes next, then what was done last."""
+    """Return at most `most` timeline rows in order, preferring late, then upcoming, then recently finished ones."""
     ahead = [r for r in rows if not r.is_late and r.milestone.state not in ("verified", "dropped")]
     over = [r for r in rows if r.milestone.state in ("verified", "dropped")]
     chosen = [*(r for r in rows if r.is_late), *ahead, *reversed(over)][:most]

@@ -1,4 +1,4 @@
-"""What was shown for a milestone: words, photos, documents, where a photo was used before."""
+"""Queries for milestone evidence, inspection history and reused photos."""
 
 from __future__ import annotations
 
@@ -19,29 +19,29 @@ from micro_projects.extensions import db
 
 
 class Attached(NamedTuple):
-    """A photo or document with what is known of it."""
+    """An evidence file's metadata row with its stored file."""
 
     row: EvidenceFile
     file: File
 
 
 class Shown(NamedTuple):
-    """One showing of work, or one look at it, in order of time."""
+    """An entry in a milestone's history: a submission, inspection or verification."""
 
     at: datetime
     what: str
-    """``evidence``, ``inspection``, ``verification``."""
+    """`evidence`, `inspection` or `verification`."""
     passed: bool | None
     text: str
     by: str
     photo: File | None
-    """What was photographed at a look."""
+    """The photo taken at an inspection."""
     files: Sequence[Attached] = ()
-    """What came with a showing."""
+    """The files of a submission."""
 
 
 def gathered(milestone_id: int) -> Sequence[Attached]:
-    """What the contractor has added and not handed in yet, in order."""
+    """Return a milestone's draft evidence files, in upload order."""
     query = (
         select(EvidenceFile, File)
         .join(File, File.id == EvidenceFile.file_id)
@@ -56,7 +56,7 @@ def gathered(milestone_id: int) -> Sequence[Attached]:
 
 
 def shown(milestone_id: int) -> Sequence[Shown]:
-    """All that was shown and said about a milestone, oldest first: three statements."""
+    """Return a milestone's submissions, inspections and verifications, oldest first (three queries)."""
     attached: dict[int | None, list[Attached]] = defaultdict(list)
     for row in db.session.execute(*_attached(milestone_id)):
         attached[row[0].evidence_id].append(Attached(*row))
@@ -101,7 +101,10 @@ def _checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
 
 
 def handed_in(milestone_id: int) -> int:
-    """How often one of its number was handed in, under any contract of the project: a look is at the newest."""
+    """Count the submissions for this milestone number under all of the project's contracts.
+
+    Inspection forms use the count as a version, so that they always refer to the latest submission.
+    """
     return db.session.scalar(*_select_handed_in(milestone_id)) or 0
 
 
@@ -118,7 +121,7 @@ def _select_handed_in(milestone_id: int) -> Select[int]:
 
 
 def fingerprints(milestone_id: int) -> dict[str, list[str]]:
-    """The SHA-256 of what was handed in last, photos and documents apart: for the log."""
+    """Return the SHA-256 hashes of the latest submission's `photos` and `documents`, for the public log."""
     files = db.session.scalars(*_select_fingerprints(milestone_id)).all()
     return {
         "documents": [f.sha256.hex() for f in files if not f.is_photo],
@@ -138,7 +141,7 @@ def _select_fingerprints(milestone_id: int) -> Select[File]:
 
 
 class Use(NamedTuple):
-    """Where a photo stood before."""
+    """The project and milestone for which a photo was first submitted."""
 
     code: str
     project: str
@@ -147,7 +150,10 @@ class Use(NamedTuple):
 
 
 def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
-    """Photos that were handed in before, anywhere, by file: the same picture, whatever its name. One statement."""
+    """Return the first use of each photo that was already submitted in any project, keyed by file id.
+
+    Photos are compared by content hash.
+    """
     photos = [one.file for one in attached if one.file.is_photo]
     if not photos:
         return {}
@@ -172,7 +178,10 @@ def _select_used_before(hashes: Sequence[bytes]) -> Select[int, bytes, str, str,
 
 
 def first_with(project_id: int, number: int, token: str) -> Milestone | None:
-    """Of a project's milestones of one number, one for each contract, the first that had the picture of this photo."""
+    """Return the project's milestone of this number for which the photo `token` was first submitted, or None.
+
+    Each contract has its own milestone with that number.
+    """
     picture = select(File.sha256).where(File.token == token).correlate(None).scalar_subquery()
     query = (
         select(Milestone)

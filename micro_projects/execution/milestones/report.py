@@ -1,6 +1,6 @@
-"""E2: a project's month told as a neighbour would tell it, put together from what is kept; nobody types it.
+"""Generated text of a project's monthly progress notice (E2).
 
-What was done, what stands still, what is late and with whom, what was paid, what comes next.
+It covers completed work, pauses, overdue tasks, payments and the next step.
 """
 
 from __future__ import annotations
@@ -36,12 +36,12 @@ IN_STATE = {
     "rectifying": N_("验收没有通过，正在整改。"),
 }
 MOST_LATE = 3
-"""How many overdue steps are told one by one."""
+"""The maximum number of overdue tasks listed individually."""
 
 
 @dataclass(frozen=True, slots=True)
 class Month:
-    """What is kept of one month of a project."""
+    """The data for one month's progress notice."""
 
     project: Project
     contract: Contract
@@ -50,21 +50,21 @@ class Month:
     until: datetime
     late: Sequence[Wait]
     reported: bool
-    """Whether the contractor showed anything."""
+    """Whether the contractor submitted anything during the month."""
     pause: Pause | None
     paid_now: Money
     paid: Money
     bound: Money
-    """What the contract binds now, variations included."""
+    """The current contract value, including variations."""
 
     @property
     def percent(self) -> int:
-        """How much of the whole is verified."""
+        """The percentage of the work that is verified."""
         return rules.progress([(m.weight, m.state) for m in self.milestones])
 
 
 def report(month: Month) -> Sentence:
-    """The month in sentences; `month.since` is local."""
+    """Build the message of a monthly progress notice. `month.since` must be in local time."""
     project = month.project
     return build_message(
         HEAD,

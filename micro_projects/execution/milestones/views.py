@@ -1,4 +1,4 @@
-"""X5, X6: milestones shown, inspected, verified; variations."""
+"""Views for the project plan, milestone inspection and verification, and variations (X5, X6)."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @bp.get("/projects/<code>/plan")
 @allow("project.read")
 def plan(code: str) -> Any:
-    """Plan against actual, suspensions, variations, and whom it waits for."""
+    """Show a project's planned and actual timeline, pauses, variations and open tasks."""
     whole, at = page_queries.load_project_page(code), now()
     project, contract = whole.project, whole.contract
     milestones = queries.milestones(contract.id) if contract else []
@@ -60,7 +60,10 @@ def plan(code: str) -> Any:
 @bp.get("/projects/<code>/milestones/<int:number>")
 @allow("project.read")
 def milestone(code: str, number: int) -> Any:
-    """A milestone with all that was shown and said; with ``photo``, under the contract in which that stood first."""
+    """Show a milestone with its evidence and inspections.
+
+    With the `photo` query argument, show it under the contract in which that photo first appeared.
+    """
     whole, photo = page_queries.load_project_page(code), request.args.get("photo")
     one = evidence_queries.first_with(whole.project.id, number, photo) if photo else None
     one = one or queries.milestone_of(whole.contract.id if whole.contract else 0, number)
@@ -79,7 +82,7 @@ def milestone(code: str, number: int) -> Any:
 
 
 def _on_map(project: Project, attached: Sequence[Attached]) -> Any:
-    """The community's map with where photos were taken: none without a map, or without such a photo."""
+    """Return the community map with the photos' positions, or None if there is no map or no located photo."""
     spots = [
         (row.lon, row.lat, file) for row, file in attached if row.lon is not None and row.lat is not None
     ]
@@ -99,14 +102,14 @@ def _on_map(project: Project, attached: Sequence[Attached]) -> Any:
 @bp.route("/projects/<code>/milestones/<int:number>/inspect", methods=["GET", "POST"])
 @allow("project.inspect")
 def inspect(code: str, number: int) -> Any:
-    """A supervisor's look."""
+    """Show and handle the supervisor's form for inspecting a milestone."""
     return _check(code, number, "inspect")
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/verify", methods=["GET", "POST"])
 @allow("project.verify")
 def verify(code: str, number: int) -> Any:
-    """A worker's confirmation."""
+    """Show and handle the community worker's form for verifying a milestone."""
     return _check(code, number, "verify")
 
 
@@ -144,7 +147,7 @@ def _check(code: str, number: int, name: str) -> Any:
 @bp.route("/projects/<code>/vary", methods=["GET", "POST"])
 @allow("project.propose_variation")
 def vary(code: str) -> Any:
-    """Propose a variation."""
+    """Show and handle the form for proposing a variation."""
     project, form = queries.project(code), Vary()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     contract = queries.contract(project.id)
@@ -176,7 +179,7 @@ def vary(code: str) -> Any:
 @bp.route("/projects/<code>/variation", methods=["GET", "POST"])
 @allow("project.decide_variation")
 def decide_variation(code: str) -> Any:
-    """The officer confirms the open variation."""
+    """Show the open variation and handle the officer's confirmation of it."""
     project, form = queries.project(code), Confirm()
     variation = queries.open_variation(project.id)
     waits = variation is not None and variation.waits_for_council
@@ -204,7 +207,7 @@ def decide_variation(code: str) -> Any:
 @bp.route("/projects/<code>/variation/refuse", methods=["GET", "POST"])
 @allow("project.decide_variation")
 def refuse_variation(code: str) -> Any:
-    """The officer does not confirm it."""
+    """Show and handle the officer's form for rejecting the open variation."""
     project, form = queries.project(code), Reason()
     return handle_project_form(
         project,

@@ -1,1 +1,5 @@
-"""Payments, their conditions, reversals, advances (X7)."""
+"""Payments to contractors (X7).
+
+Owns payment requests, their conditions, reversals and the recovery of advances. Start with `actions.py`, then
+`conditions.py`.
+"""

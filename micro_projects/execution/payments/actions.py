@@ -1,4 +1,4 @@
-"""X7, X11: a payment is requested, verified and released by three different people, under every condition."""
+"""Commands for payments (X7, X11): three different people request, verify and release each one."""
 
 from __future__ import annotations
 
@@ -66,11 +66,11 @@ def request_payment(
     details: Details | None = None,
     under: Contract | None = None,
 ) -> PaymentRequest:
-    """The contractor asks for an advance, a milestone's pay or the retention. `invoice` is (issuer, number).
+    """Create and return a payment request for an advance, milestone, retention or repair order.
 
-    One invoice stands for one request, whole: whoever is paid in parts writes an invoice for each part. The retention
-    needs none of its own; `details` are what a new one says. A firm that mended in the contractor's place asks for
-    its `mending` (X11). One that signed twice says `under` which contract, unless it is the last.
+    `invoice` is (issuer, number) and covers exactly one request; retention needs no new invoice. `details`
+    describes a new invoice, `mending` is the repair order (X11), and `under` selects an earlier contract of the
+    same company. Raises `Refused` if a condition is unmet or the invoice was used before.
     """
     permit(by, "project.request_payment", project.place_id, project.path)
     firm = parties.firm_of(by)
@@ -115,7 +115,7 @@ def request_payment(
 def _asked_under(
     project: Project, firm: Contractor, under: Contract | None, mending: Mending | None
 ) -> Contract:
-    """One of the firm's own contracts; for a mending, the one whose retention pays."""
+    """Return the contract a request falls under: the company's own, or for a repair the one whose retention pays."""
     if mending is not None:
         require(mending.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
         return require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
@@ -127,7 +127,7 @@ def _asked_under(
 
 
 def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """What was waited for is asked for; now somebody else checks it."""
+    """Audit a new payment request, close the tasks that awaited it and open the verification task."""
     what = (request.number, request.amount.fen, request.kind)
     journal.write_audit_entry(
         by, "project.request_payment", project.ref, now, number=what[0], fen=what[1], kind=what[2]
@@ -148,7 +148,10 @@ def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime
 
 
 def _due(project: Project, milestone: Milestone | None, now: datetime) -> datetime:
-    """Within the pack's days of delivery, else of the request; asked for later, the time to check and to release it."""
+    """Return the payment deadline: `pay_days` calendar days after delivery, or after the request if there is none.
+
+    If that has already passed, allow twice `verify_days` working days from now.
+    """
     pack = pack_of(project)
     since = milestone.delivered_at if milestone and milestone.delivered_at else now
     due = since + timedelta(days=pack.pay_days)
@@ -156,7 +159,7 @@ def _due(project: Project, milestone: Milestone | None, now: datetime) -> dateti
 
 
 def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """A supervisor drawn for the project, or a worker, checked the request against the work and the invoice."""
+    """Mark a payment request as verified by a project supervisor or community worker and pass it to finance."""
     permit(by, "project.verify_payment", project.place_id, project.path)
     if by.holds(frozenset({"worker"}), project.path):
         parties.require_no_conflict_of_interest(by, project)
@@ -176,9 +179,9 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
 
 
 def require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """A firm that mends was compared at no opening: it is whenever it is to be paid.
+    """Raise `Refused` if `by` has a conflict of interest with a repairing or replaced company being paid.
 
-    Who was found tied to a replaced firm has no interest in the project any more, but still in this payment.
+    The project-level check misses both: a repairing company never bid, and a replaced one no longer counts.
     """
     if request.mending_id is not None:
         require(by.id not in tie_queries.barred_from(project, request, now), refusals.TIED_TO_MENDER)
@@ -187,7 +190,11 @@ def require_apart_from_payee(by: Actor, project: Project, request: PaymentReques
 
 
 def release_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """Finance releases what two others carried, when every condition holds (invariants 8, 9)."""
+    """Release a verified payment as finance staff, post it to the ledger and notify the payee.
+
+    Raises `Refused` if `by` requested or verified it, has a conflict of interest, or any payment condition is unmet
+    (invariants 8, 9).
+    """
     permit(by, "project.release_payment", project.place_id, project.path)
     require(request.state in queries.OPEN_PAYMENTS, WRONG_STATE, state=request.state, act="release")
     require(by.id not in (request.requested_by, request.verified_by), refusals.OWN_WORK)
@@ -223,7 +230,7 @@ def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) ->
         "verified_by": mark_person_name(names.get(request.verified_by or 0, "")),
     }
     contract = db.session.get_one(Contract, request.contract_id)
-    if contract.ended_at and request.mending_id is None:  # its firm may have signed again
+    if contract.ended_at and request.mending_id is None:  # The same company may have signed a later contract.
         facts["contract"] = queries.contracts(project.id).index(contract) + 1
     known = {"code": project.code, "title": project.title, "amount": request.amount, "number": request.number}
     if request.kind in KEPT:
@@ -239,7 +246,7 @@ def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) ->
 
 
 def return_payment(by: Actor, project: Project, request: PaymentRequest, reason: str, now: datetime) -> None:
-    """A request with a mistake goes back to the contractor; its invoice is free again."""
+    """Return a payment request to the contractor with a reason; its invoice can then be used again."""
     permit(by, "project.return_payment", project.place_id, project.path)
     if not by.holds(frozenset({"finance"}), project.path):
         require(request.state != "verified", refusals.WITH_FINANCE)

@@ -1,4 +1,4 @@
-"""X3: a replaced firm keeps of its advance what its verified work earned; the rest it owes back, until a day."""
+"""Commands to recover the part of an advance that a contractor's verified work did not earn (X3)."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ OWED_STILL = N_("项目“%(title)s”：登记收回的预付款%(amount)s记�
 
 
 def unearned(contract: Contract) -> Money:
-    """What a firm had of its advance beyond what its verified work earned."""
+    """Return the part of a contract's paid advance that verified work has not earned."""
     earned = rules.earned_advance(contract.advance, queries.progress(contract.id))
     return max(queries.paid(contract.id, "advance") - earned, ZERO)
 
 
 def owed_back(project: Project, contract: Contract) -> Money:
-    """What a firm was asked to pay back and still has to: less where some of its advance was reversed since."""
+    """Return how much of a contract's advance was demanded back and is still owed, net of later reversals."""
     if contract.ended_at:
         return unearned(contract) if payment_queries.advance_owed(project.id, contract.id) else ZERO
     ending = queries.termination(project.id)
@@ -43,13 +43,13 @@ def owed_back(project: Project, contract: Contract) -> Money:
 
 
 def may_record(by: Actor, project: Project, now: datetime) -> bool:
-    """Whether an advance is owed back by a firm that somebody is not tied to."""
+    """Return whether an advance is owed by a contractor with which `by` has no conflict of interest."""
     owing = (one for one in queries.contracts(project.id) if owed_back(project, one))
     return any(not is_tied(by.id, one.contractor_id, now) for one in owing)
 
 
 def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Money:
-    """An advance that was asked back is reversed: what the firm owes now. For nothing it is not waited for."""
+    """Recompute and return the advance still owed after part of it was reversed; close the task if none is left."""
     left = unearned(contract)
     if contract.ended_at is None:
         require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaim = left
@@ -63,12 +63,12 @@ def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Mo
 
 
 def require_no_reversal(contract: Contract) -> None:
-    """While some of an advance is said to have come back from the bank, that money is not recorded as paid back."""
+    """Raise `Refused` while a reversal of this contract's advance is pending, so it is not recovered twice."""
     require(not payment_queries.advance_reversing(contract.id), refusals.REVERSAL_OPEN)
 
 
 def ask_back(project: Project, contract: Contract, now: datetime) -> None:
-    """The firm that was just replaced is told what it owes."""
+    """Record a replaced contractor's unearned advance as owed, open the task and notify it; do nothing if zero."""
     owed = unearned(contract)
     if not owed:
         return
@@ -90,7 +90,7 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
 
 
 def record_advance(by: Actor, project: Project, now: datetime, contract_id: int | None = None) -> None:
-    """Finance records that it came back; it goes to where the project's money came from."""
+    """Record that a replaced contractor repaid its unearned advance, returning it to the project's sources."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
     owed = require_found(payment_queries.advance_owed(project.id, contract_id), refusals.NOTHING_TO_RECLAIM)
     contract = db.session.get_one(Contract, owed.contract_id)
@@ -101,7 +101,8 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     db.session.flush()
     journal.write_audit_entry(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
     waiting.complete_task(project, "reclaim", now, owed.contract_id)
-    signed = enumerate(queries.contracts(project.id), 1)  # a typed number may be given twice
+    # Contract numbers are entered by hand and may repeat.
+    signed = enumerate(queries.contracts(project.id), 1)
     which, number = next((n, one.number) for n, one in signed if one.id == owed.contract_id)
     words = build_message(
         CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount
@@ -110,7 +111,7 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
 
 
 def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
-    """The contract of whose advance so much was recorded as paid back at that moment."""
+    """Return the contract whose advance repayment of `amount` was recorded at `at`, or raise `Refused`."""
     those = (one for one in queries.contracts(project_id) if _back_at(one) == at and unearned(one) == amount)
     return require_found(next(those, None), refusals.NOTHING_TO_RECLAIM)
 
@@ -124,7 +125,7 @@ def _back_at(contract: Contract) -> datetime | None:
 
 
 def owe_again(contract_id: int, now: datetime) -> None:
-    """The repayment of a contract's advance was struck: the firm owes it as before, by the day it was told."""
+    """Reinstate an advance as owed, with its original deadline, after its repayment entry was reversed."""
     contract = db.session.get_one(Contract, contract_id)
     project = queries.by_id(contract.project_id)
     waiting.take_up(project, "reclaim", _back_at(contract), contract.id if contract.ended_at else 0)

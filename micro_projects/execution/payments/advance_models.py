@@ -1,4 +1,4 @@
-"""What a replaced firm owes back of its advance: the part that no verified work earned (X3)."""
+"""The model for unearned advances that replaced contractors must repay (X3)."""
 
 from datetime import datetime
 
@@ -11,7 +11,7 @@ from micro_projects.kernel.money import Money
 
 
 class AdvanceOwed(Base):
-    """One ended contract's unearned advance; with the project until it came back."""
+    """The unearned advance of an ended contract; outstanding until `returned_at` is set."""
 
     __tablename__ = "advance_owed"
     __table_args__ = (
@@ -22,7 +22,7 @@ class AdvanceOwed(Base):
     contract_id: Mapped[int] = mapped_column(ForeignKey("contract.id"), primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     amount: Mapped[Money]
-    """As it was asked back; a reversal since leaves less (`advance_actions.owed_back`)."""
+    """The amount first demanded; later reversals reduce it (see `advance_actions.owed_back`)."""
     since: Mapped[datetime]
     due_at: Mapped[datetime]
     returned_at: Mapped[datetime | None]
@@ -30,7 +30,7 @@ class AdvanceOwed(Base):
 
 
 never_deleted("advance_owed")
-# What came back is owed again only once that very repayment is struck.
+# A repaid advance can become owed again only if that repayment entry is reversed.
 add_check_trigger(
     "advance_owed_fixed",
     "advance_owed",
@@ -43,7 +43,7 @@ add_check_trigger(
         "AND p.act = 'reclaim' AND p.subject_id = OLD.project_id AND p.at = OLD.returned_at)))"
     ),
 )
-# X3: it is owed under a contract that ended, and never more than its advance was.
+# X3: an advance is owed only under an ended contract, and never more than was paid.
 add_check_trigger(
     "advance_owed_paid",
     "advance_owed",

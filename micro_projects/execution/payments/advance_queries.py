@@ -1,4 +1,4 @@
-"""What a firm has of its advance beyond what its verified work earned."""
+"""A SQL expression for a contract's unearned advance."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 
 
 def unearned_fen() -> ColumnElement[int]:
-    """`advance_actions.unearned` of a `Contract` in a query; below zero where the firm had less than it earned."""
+    """Return `advance_actions.unearned` as a SQL expression on `Contract`, in fen; it may be negative."""
     request = get_alias(PaymentRequest, "advanced")
     had = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
         request.contract_id == Contract.id, request.kind == "advance", request.state == "released"

@@ -1,4 +1,4 @@
-"""What stands for and against a payment, read once: for the page, and for the act that refuses by it (X7, X11)."""
+"""Evaluation of payment conditions, shared by the payment page and the commands that enforce them (X7, X11)."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def to_request(
     now: datetime,
     mending: Mending | None = None,
 ) -> list[Condition]:
-    """Of a request that is being made."""
+    """Return the conditions, met or not, for making a new payment request."""
     if mending is not None:
         left = retention_queries.standings(project.id, now)[mending.id].to_ask
         return [payment_rules.within_plan(amount, left), _kept(contract.id, amount)]
@@ -67,9 +67,9 @@ def to_release(
     now: datetime,
     buyer: invoices.Buyer | None = None,
 ) -> list[Condition]:
-    """Of a request that waits to be paid. `by` is who reads it: one who had a hand in it cannot release it.
+    """Return the conditions, met or not, for releasing a payment request.
 
-    `buyer` is that of its invoice, if the caller has read it already.
+    `by` is the would-be releaser, who must not have handled it. Pass `buyer` if the invoice is already parsed.
     """
     hands = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
@@ -99,7 +99,7 @@ def to_release(
 
 
 def _under_contract(project: Project, contract: Contract, now: datetime) -> Money:
-    """What is there to pay from; once the rest was given back, no firm gets what another has not asked for yet."""
+    """Return the money available to pay under a contract; after the project ends, at most this contract's claim."""
     contracted = ledger.balance(project.id, "contracted")
     return min(contracted, claims.claim(project, contract, now)) if claims.is_over(project) else contracted
 
@@ -107,7 +107,7 @@ def _under_contract(project: Project, contract: Contract, now: datetime) -> Mone
 def _last_part(
     project: Project, contract: Contract, amount: Money, now: datetime, left: Money
 ) -> list[Condition]:
-    """What a delay costs, or can cost, stays unpaid; nothing to say where there can be no penalty."""
+    """Return the condition that a possible late penalty stays unpaid; empty if there can be no penalty."""
     kept = settlement_queries.kept_for_penalty(project, contract, now)
     return (
         [payment_rules.room_for_penalty(amount, max(left - kept, ZERO), min(kept, left))]
@@ -131,7 +131,7 @@ def _retention(project: Project, amount: Money, left: Money, now: datetime) -> l
 
 
 def advance_left(contract: Contract) -> Money:
-    """What may still be requested of a contract's advance; once it ended before its end, what verified work earned."""
+    """Return how much of the advance may still be requested; after an early end, only the earned part."""
     most = contract.advance
     if contract.ended_at or queries.by_id(contract.project_id).state == "terminated":
         most = rules.earned_advance(most, queries.progress(contract.id))
@@ -139,25 +139,25 @@ def advance_left(contract: Contract) -> Money:
 
 
 def is_alone(project: Project, contract: Contract) -> bool:
-    """Whether a firm's money waits for nothing but that it asks: it was replaced, or the project is over."""
+    """Return whether the contract is over: its contractor was replaced, or the project is settled or terminated."""
     return contract.ended_at is not None or claims.is_over(project)
 
 
 def unasked(project: Project, contract: Contract, now: datetime) -> Money:
-    """What of a firm's claim no request is made for."""
+    """Return the part of a contractor's claim for which no payment request is pending."""
     plan = settlement_queries.plan(contract.id)
     return max(claims.claim(project, contract, now) - (plan.asked - plan.released), ZERO)
 
 
 def payable_now(project: Project, milestone: Milestone, now: datetime) -> Money:
-    """What a firm may ask for a verified milestone today: its last part may have to wait for the acceptance."""
+    """Return what may be requested today for a verified milestone, holding back any possible late penalty."""
     contract = db.session.get_one(Contract, milestone.contract_id)
     kept = settlement_queries.kept_for_penalty(project, contract, now)
     return min(payable(milestone) - in_question(milestone), settlement_queries.plan(contract.id).left - kept)
 
 
 def payable(milestone: Milestone) -> Money:
-    """What may still be requested for a milestone: its amount, variations in effect, less what was requested."""
+    """Return a milestone's amount plus effective variations, less what has already been requested."""
     varied = Money.sum(
         v.amount for v in queries.effective(milestone.contract_id) if v.milestone_id == milestone.id
     )
@@ -165,24 +165,24 @@ def payable(milestone: Milestone) -> Money:
 
 
 def in_question(milestone: Milestone) -> Money:
-    """What an open variation would take from a milestone: that much is not asked for until it is decided."""
+    """Return how much the open variation would cut from a milestone; that part cannot be requested yet."""
     return taken_by(queries.open_variation(milestone.project_id), milestone)
 
 
 def taken_by(variation: Variation | None, milestone: Milestone) -> Money:
-    """The same where the open variation is known."""
+    """Return how much `variation` would cut from `milestone`; zero if it is None or concerns another one."""
     return max(-variation.amount, ZERO) if variation and variation.milestone_id == milestone.id else ZERO
 
 
 def shown(condition: Condition) -> str:
-    """A condition in the reader's language."""
+    """Return a payment condition's text in the user's language."""
     return format_message(
         _(condition.said), build_message(condition.said, **condition.facts).kept(), language()
     )
 
 
 class InWords:
-    """Conditions one after the other, in the language of whoever reads the refusal."""
+    """A list of conditions that is translated only when converted to a string."""
 
     def __init__(self, conditions: Sequence[Condition]) -> None:
         self.conditions = tuple(conditions)
@@ -192,7 +192,7 @@ class InWords:
 
 
 def refuse(refusal: Refusal, conditions: Sequence[Condition]) -> None:
-    """Refuse by every condition that is not met, if there is one."""
+    """Raise `Refused` listing all unmet conditions, if there are any."""
     against = payment_rules.unmet(conditions)
     if against:
         _refused(refusal, against)

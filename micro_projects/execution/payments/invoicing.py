@@ -1,4 +1,7 @@
-"""Which invoice stands behind a request: a new one, used once; the retention's are those it was kept from (X7, X11)."""
+"""Validation of a payment request's invoice number (X7, X11).
+
+Each invoice is used once; a retention request refers to the invoices it was withheld from.
+"""
 
 from __future__ import annotations
 
@@ -29,22 +32,22 @@ _WORDS = "(?:NO|[^0-9A-Z])*"
 _OF_EIGHT = re.compile(f"{_WORDS}(?:([0-9]{{10}}|[0-9]{{12}}){_WORDS})?([0-9]{{8}}){_WORDS}")
 _DAY = "20[0-9]{2}(?:0[1-9]|1[0-2])(?:0[1-9]|[12][0-9]|3[01])"
 _DATED = re.compile(f"{_WORDS}({_DAY})-?(?!20)([0-9]{{8}}){_WORDS}")
-"""A receipt's day and serial, 20260302-00000001. Where both begin alike they may be a range of invoices."""
+"""A receipt's date and serial, such as 20260302-00000001. If both start with 20, it may be a range of invoices."""
 
 
 class Invoice(NamedTuple):
-    """What a request keeps of it."""
+    """The invoice data stored on a payment request."""
 
     number: str
     used_before: bool
-    """Whether the number names invoices of earlier payments, which hold this sum already."""
+    """Whether `number` lists the invoices of earlier payments, which already include this amount."""
 
 
 def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typed: str) -> Invoice:
-    """The number as it is kept; refused when it is another firm's, or stands behind another request, anywhere.
+    """Validate and normalise the invoice number of a payment request, and return the data to store.
 
-    Whoever wrote the whole price on its invoices has nothing to write for the retention: no number, or an old one of
-    theirs, and the request names every invoice that something was kept from.
+    For retention, a blank or earlier number stands for all the invoices it was withheld from. Raises `Refused` if
+    the issuer is another company, or the number is missing, lists several invoices or was used in any project.
     """
     own = payment_rules.invoice_number(issuer) == payment_rules.invoice_number(firm.credit_code)
     require(own, refusals.INVOICE_NOT_THEIRS, firm=firm.name, code=firm.credit_code)
@@ -58,14 +61,15 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     (written,) = said
     number = _bare(written)
     tail = number.replace("-", "")[-8:]
-    for kept in payment_queries.numbered_like(firm.credit_code, tail):  # older ones are kept as typed
+    # Older numbers are stored as they were typed.
+    for kept in payment_queries.numbered_like(firm.credit_code, tail):
         if _is_same(_bare(kept), number) and (used := payment_queries.invoice_use(firm.credit_code, kept)):
             raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
     return Invoice(number, False)
 
 
 def _require_one(typed: str) -> None:
-    """An invoice has twenty digits, or eight after its code: more are several, whatever stands between them."""
+    """Raise `Refused` if the text holds several invoice numbers; one has 20 digits, or 8 after its code."""
     runs = [len(run) for run in re.findall("[0-9]+", normalize("NFKC", typed))]
     require(sum(runs) <= 20, TOO_LONG, count=sum(runs))
     require(sum(runs) == 20 or runs.count(8) < 2 or _is_dated(typed), SEVERAL)
@@ -77,14 +81,17 @@ def _is_dated(typed: str) -> bool:
 
 
 def _is_same(one: str, other: str) -> bool:
-    """Eight digits without a code are that invoice under any code. One of twelve begins with 0 or 1, a year with 2."""
+    """Return whether two numbers denote the same invoice; eight bare digits match under any invoice code.
+
+    A 12-digit code starts with 0 or 1, whereas a 20-digit number starts with its year, so with 2.
+    """
     short, long = sorted((one, other), key=len)
     coded = re.fullmatch("(?:[01][0-9])?[0-9]{10}([0-9]{8})", long)
     return short == long or (coded is not None and coded[1] == short)
 
 
 def _bare(number: str) -> str:
-    """Without the No. that an invoice prints before it; twenty digits, or eight and their code, without any words."""
+    """Strip the "No." prefix and any other words around an invoice number."""
     number = re.sub(r"^(?:NO|发票号码?)[.:]*(?=[0-9-]{8,}$)", "", number)  # zh only
     if eight := _OF_EIGHT.fullmatch(number) or _DATED.fullmatch(number):
         return "".join(eight.groups(""))

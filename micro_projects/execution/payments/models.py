@@ -1,4 +1,4 @@
-"""Payment requests and their reversals."""
+"""Models for payment requests and their reversals."""
 
 from datetime import datetime
 
@@ -16,7 +16,7 @@ from micro_projects.kernel.money import Money
 
 
 class PaymentRequest(HasState, Base):
-    """A request to be paid (请款): requested, verified, released by three different people (X7, invariant 9)."""
+    """A payment request (请款), made, verified and released by three different people (X7, invariant 9)."""
 
     __tablename__ = "payment_request"
     __table_args__ = (
@@ -52,20 +52,20 @@ class PaymentRequest(HasState, Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     contract_id: Mapped[int] = mapped_column(ForeignKey("contract.id"), index=True)
     number: Mapped[int]
-    """Counted within the project."""
+    """Sequential within the project."""
     kind: Mapped[str]
     milestone_id: Mapped[int | None] = mapped_column(ForeignKey("milestone.id"))
     mending_id: Mapped[int | None] = mapped_column(ForeignKey("mending.id"), default=None)
-    """What another firm mended in the contractor's place, paid from the retention."""
+    """The repair order being paid from the retention, if any."""
     amount: Mapped[Money]
     withheld: Mapped[Money]
     """The part that goes to the retention account."""
     invoice_number: Mapped[str] = mapped_column(index=True)
-    """As `rules.invoice_number` compares it; with `used_before` several, a comma between them."""
+    """Normalised by `rules.invoice_number`; a comma-separated list when `used_before` is set."""
     used_before: Mapped[bool] = mapped_column(default=False, server_default=false())
-    """Whether it names the invoices that a retention was kept from, which stand behind other requests."""
+    """Whether this retention request reuses the invoices of the payments it was withheld from."""
     invoice_issuer: Mapped[str]
-    """The issuer's credit code: always the firm that is paid, of the contract or of the mending."""
+    """The credit code of the issuer, which is always the company being paid."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     requested_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     requested_at: Mapped[datetime]
@@ -78,7 +78,7 @@ class PaymentRequest(HasState, Base):
 
 
 class Reversal(Base):
-    """A payment that came back (冲回): one person says so, another confirms that the money is there (X7)."""
+    """A payment reversal (冲回): one person reports the money as returned and another confirms it (X7)."""
 
     __tablename__ = "payment_reversal"
     __table_args__ = (
@@ -107,7 +107,7 @@ class Reversal(Base):
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None] = mapped_column()
     confirmed: Mapped[bool | None]
-    """Whether the money is back; not confirmed, the payment stands."""
+    """None until decided; False leaves the payment valid."""
     decided_reason: Mapped[str | None]
     reason_told: Mapped[str] = column_property(
         telling.redact_column_among(reason, "money.reverse", LogEntry.issued_at == decided_at)
@@ -129,7 +129,7 @@ add_check_trigger(
         "OR NEW.invoice_issuer <> OLD.invoice_issuer OR NEW.requested_by <> OLD.requested_by"
     ),
 )
-# X7: an invoice is written by the firm that signed the contract, or that mends in its place (X11).
+# X7: the invoice must be issued by the contractor, or by the company with the repair order (X11).
 add_check_trigger(
     "payment_request_issuer",
     "payment_request",
@@ -142,14 +142,14 @@ add_check_trigger(
         "AND f.credit_code = NEW.invoice_issuer))"
     ),
 )
-# X11: only what was kept back was invoiced before.
+# X11: only retention requests may reuse invoices.
 add_check_trigger(
     "payment_request_used_before",
     "payment_request",
     when="INSERT",
     sqlite_if="NEW.used_before AND NEW.kind <> 'retention'",
 )
-# X7: what was paid is taken back only once two people said that it came back, neither of whom paid it or was paid.
+# X7: a payment is reversed only after confirmation by a person who neither requested nor released it.
 add_check_trigger(
     "payment_request_reversed",
     "payment_request",
@@ -178,7 +178,7 @@ add_check_trigger(
         "OR NEW.reason <> OLD.reason OR NEW.proposed_by <> OLD.proposed_by"
     ),
 )
-# X7: nothing is paid for a milestone that is not verified.
+# X7: a milestone must be verified before it is paid.
 add_check_trigger(
     "payment_request_milestone",
     "payment_request",
@@ -201,7 +201,7 @@ add_check_trigger(
         "WHERE a.owner_id = NEW.project_id AND a.kind = 'contracted')"
     ),
 )
-# X11: another firm gets no more for a defect than was decided.
+# X11: payments for a repair may not exceed the amount ordered.
 add_check_trigger(
     "payment_request_mending",
     "payment_request",
@@ -213,7 +213,7 @@ add_check_trigger(
         "AND r.state = 'released') > (SELECT m.amount FROM mending m WHERE m.id = NEW.mending_id)"
     ),
 )
-# X11: nobody is paid out of what was kept back from another firm's contract.
+# X11: retention and repair payments may draw only on their own contract's retention.
 add_check_trigger(
     "payment_request_own_retention",
     "payment_request",
@@ -226,7 +226,7 @@ add_check_trigger(
         "FROM payment_request r WHERE r.contract_id = NEW.contract_id AND r.state = 'released')"
     ),
 )
-# X7: until the acceptance has passed, as much of the plan as a delay can cost at most stays unpaid.
+# X7: until acceptance, the maximum late penalty must stay unpaid.
 add_check_trigger(
     "payment_request_last_part",
     "payment_request",

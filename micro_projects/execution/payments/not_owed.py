@@ -1,4 +1,4 @@
-"""What was paid by mistake and came back once the project was over: it went to its sources, and is owed to nobody."""
+"""A SQL condition for mistaken payments reversed after the project ended, which are owed to no one."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ from micro_projects.execution.settlement.models import Termination
 
 @cache
 def not_owed() -> ColumnElement[bool]:
-    """Of an advance's or a milestone's request. The journal's order says which came first, the end or the reversal."""
+    """Return a SQL condition for payment requests reversed as mistakes after settlement or termination.
+
+    The order of the audit trail decides which came first.
+    """
     back, over = get_alias(JournalEntry, "reversed"), get_alias(JournalEntry, "over")
     after = exists().where(
         back.subject_id == PaymentRequest.id,
@@ -37,7 +40,7 @@ def not_owed() -> ColumnElement[bool]:
 
 
 def _asked_back() -> ColumnElement[bool]:
-    """Of an advance that was asked back, verified work says what is owed: not why it came back."""
+    """Return a SQL condition for advances that were demanded back; verified work decides what is owed on these."""
     replaced = exists().where(
         AdvanceOwed.contract_id == PaymentRequest.contract_id,
         AdvanceOwed.since >= PaymentRequest.requested_at,

@@ -1,4 +1,4 @@
-"""Reading payment requests: which invoice stands where, what came back, what may still be asked for."""
+"""Queries for payment requests: invoice use, reversals, amounts still payable and conflicts of interest."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from micro_projects.web.formatting import ZONE
 
 
 class InvoiceUse(NamedTuple):
-    """Where an invoice stands already."""
+    """The project and request number that already use an invoice."""
 
     code: str
     title: str
@@ -38,7 +38,7 @@ class InvoiceUse(NamedTuple):
 
 
 def invoice_use(issuer: str, number: str) -> InvoiceUse | None:
-    """The request an invoice stands behind, in any project; those returned or reversed leave it free."""
+    """Return where an invoice is used in any project, or None; returned and reversed requests do not count."""
     query = (
         select(SubjectRow.code, Project.title, PaymentRequest.number)
         .join(Project, Project.id == PaymentRequest.project_id)
@@ -55,19 +55,20 @@ def invoice_use(issuer: str, number: str) -> InvoiceUse | None:
 
 
 def numbered_like(issuer: str, number: str) -> Sequence[str]:
-    """A firm's invoices in use whose numbers, as they are kept, hold this one but for dashes."""
+    """Return an issuer's invoice numbers in use that contain `number`, ignoring dashes."""
     query = select(PaymentRequest.invoice_number).where(
         PaymentRequest.invoice_issuer == issuer,
         func.replace(PaymentRequest.invoice_number, "-", "").contains(
             number.replace("-", ""), autoescape=True
         ),
-        text("state NOT IN ('returned', 'reversed') AND NOT used_before"),  # in the words of its index
+        # Written exactly like the partial index's condition, so that the index is used.
+        text("state NOT IN ('returned', 'reversed') AND NOT used_before"),
     )
     return db.session.scalars(query).all()
 
 
 def kept_from(contract_id: int) -> Sequence[str]:
-    """The invoices of a contract's payments that something was kept back from, in their order."""
+    """Return the invoice numbers of a contract's payments from which retention was withheld, in order."""
     query = select(PaymentRequest.invoice_number).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.state == "released",
@@ -77,7 +78,7 @@ def kept_from(contract_id: int) -> Sequence[str]:
 
 
 def still_kept(contract_id: int) -> Money:
-    """What of a project's retention is this contract's: kept back from it, and not paid out."""
+    """Return the retention withheld under a contract and not yet paid out."""
     paid_out = func.sum(PaymentRequest.amount).filter(PaymentRequest.kind.in_(KEPT))
     query = select(func.sum(PaymentRequest.withheld), paid_out).where(
         PaymentRequest.contract_id == contract_id, PaymentRequest.state == "released"
@@ -87,7 +88,7 @@ def still_kept(contract_id: int) -> Money:
 
 
 def reversed_before(request: PaymentRequest) -> Sequence[int]:
-    """Reversed requests for the same thing as this one: what is asked for again."""
+    """Return the ids of reversed requests for the same contract, kind and milestone as `request`."""
     query = select(PaymentRequest.id).where(
         PaymentRequest.contract_id == request.contract_id,
         PaymentRequest.kind == request.kind,
@@ -98,7 +99,7 @@ def reversed_before(request: PaymentRequest) -> Sequence[int]:
 
 
 def reversal(request_id: int) -> Reversal | None:
-    """The newest reversal of a payment."""
+    """Return a payment's latest reversal, or None."""
     return db.session.scalar(*_select_reversal(request_id))
 
 
@@ -109,7 +110,7 @@ def _select_reversal(request_id: int) -> Select[Reversal]:
 
 
 def advance_reversing(contract_id: int) -> bool:
-    """Whether the reversal of an advance under a contract waits to be confirmed."""
+    """Return whether a reversal of this contract's advance awaits confirmation."""
     query = select(Reversal.id).join(PaymentRequest, PaymentRequest.id == Reversal.request_id)
     query = query.where(
         PaymentRequest.contract_id == contract_id,
@@ -120,7 +121,7 @@ def advance_reversing(contract_id: int) -> bool:
 
 
 def paid_between(project_id: int, start: datetime, end: datetime) -> Money:
-    """What was released in a stretch of time and stands, retention included."""
+    """Return a project's unreversed advance and milestone payments released in a period, before retention."""
     query = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.project_id == project_id,
         PaymentRequest.state == "released",
@@ -132,7 +133,7 @@ def paid_between(project_id: int, start: datetime, end: datetime) -> Money:
 
 
 def payables(contract_id: int) -> Sequence[tuple[Milestone, Money]]:
-    """A contract's verified milestones with what may still be requested for each: three statements."""
+    """Return a contract's verified milestones, each with the amount that may still be requested."""
     varied: dict[int | None, int] = {}
     for variation in queries.effective(contract_id):
         varied[variation.milestone_id] = varied.get(variation.milestone_id, 0) + variation.amount.fen
@@ -152,7 +153,7 @@ def payables(contract_id: int) -> Sequence[tuple[Milestone, Money]]:
 
 
 def advance_owed(project_id: int, contract_id: int | None = None) -> AdvanceOwed | None:
-    """The unearned advance that a replaced firm still has: under that contract, else the oldest."""
+    """Return a replaced contractor's outstanding advance, for `contract_id` or else the oldest; None if none."""
     query = select(AdvanceOwed).where(AdvanceOwed.project_id == project_id, AdvanceOwed.returned_at.is_(None))
     if contract_id is not None:
         query = query.where(AdvanceOwed.contract_id == contract_id)
@@ -160,7 +161,10 @@ def advance_owed(project_id: int, contract_id: int | None = None) -> AdvanceOwed
 
 
 def has_claim(project: Project, person_id: int, today: date, now: datetime | None = None) -> bool:
-    """Whether somebody's firm, not the contractor now, may ask for money: for verified work, mending, its retention."""
+    """Return whether a person's company, though not the current contractor, may still request payment.
+
+    It may be owed money for verified work, a repair order or its retention.
+    """
     own = select(Contractor.id).where(Contractor.person_id == person_id)
     mends = select(Mending.id).where(Mending.project_id == project.id, Mending.contractor_id.in_(own))
     replaced = select(Contract.id).where(
@@ -184,12 +188,12 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
 
 
 def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
-    """Whether somebody said that the payment came back, paid it or was paid: another one decides."""
+    """Return whether a person requested or released the payment or proposed its reversal, and so may not decide."""
     return person_id in (made.proposed_by, request.released_by, request.requested_by)
 
 
 def tied_to_payee(request_id: int) -> set[int]:
-    """Who was found tied to the firm that asks, where that was replaced; else nobody."""
+    """Return the ids of people with a conflict of interest with a request's payee, if that was replaced."""
     return set(db.session.scalars(*_select_tied_to_payee(request_id)))
 
 
@@ -199,7 +203,7 @@ def _select_tied_to_payee(request_id: int) -> Select[Any]:
 
 
 def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
-    """Those of these requests that are of a replaced firm which somebody is tied to."""
+    """Return the given requests whose payee is a replaced contractor with which the person has a conflict."""
     query = _ties(PaymentRequest.id).where(
         PaymentRequest.id.in_(request_ids), BidderTie.person_id == person_id
     )
@@ -207,7 +211,7 @@ def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
 
 
 def select_tied_to_payee(request_id: Any) -> Select[Any]:
-    """`tied_to_payee`, of an id or of a column."""
+    """Select the people who have a conflict with a request's replaced payee; `request_id` may be a column."""
     return _ties(BidderTie.person_id).where(PaymentRequest.id == request_id)
 
 

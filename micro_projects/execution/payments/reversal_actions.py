@@ -1,8 +1,7 @@
-"""X7: a payment the bank sent back, or that was wrong, is reversed by new postings; two people say that it came back.
+"""Commands to reverse a payment that the bank returned or that was made by mistake (X7). Two people must agree.
 
-Before the settlement the money is the contract's again, and what is owed is asked for again. After it, what is still
-owed waits in the contract's account for a new request; what was not owed goes on to its sources, and so does
-what no work earned of an advance whose contract ended early.
+Before settlement the money returns to the contract and may be requested again. Afterwards only what is still owed
+stays there; the rest, like the unearned advance of a contract that ended early, returns to its sources.
 """
 
 from __future__ import annotations
@@ -82,7 +81,9 @@ TO_SOURCES = N_("项目%(code)s“%(title)s”冲回的款里，%(amount)s不用
 def propose_reversal(
     by: Actor, project: Project, request: PaymentRequest, cause: str, reason: str, now: datetime
 ) -> Reversal:
-    """Finance says that a payment came back, and why; somebody else looks at the account and confirms."""
+    """Propose reversing a released payment, as finance staff, and return the reversal for a second person to
+    confirm.
+    """
     permit(by, "project.propose_reversal", project.place_id, project.path)
     require(request.state == "released", refusals.NOT_RELEASED)
     before = payment_queries.reversal(request.id)
@@ -117,7 +118,10 @@ def propose_reversal(
 
 
 def _require_possible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
-    """Refuse what another step took: retention paid out or set apart since, an advance recorded as paid back."""
+    """Raise `Refused` if a later step prevents reversing the payment.
+
+    Such steps are a new payment order, its retention being paid out or reserved, and repayment of the advance.
+    """
     codes = {request.id: payment_code(project.code, request.number)}
     out = attempt_queries.not_to_reverse(project.path, codes)
     require(not out, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
@@ -126,7 +130,8 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
     is_confirmed = is_gone and attempt_queries.confirmed([request.id])
     why = refusals.RETENTION_GONE_AND_CONFIRMED if is_confirmed else refusals.RETENTION_GONE
     require(not is_gone, why, withheld=request.withheld)
-    for_good = cause == "mistake" and claims.is_over(project)  # else it is kept anew from the next payment
+    # Otherwise the retention is withheld again from the next payment.
+    for_good = cause == "mistake" and claims.is_over(project)
     if request.withheld and for_good and not db.session.get_one(Contract, request.contract_id).ended_at:
         free = kept - retention_queries.promised(project.id, now)
         require(request.withheld <= free, refusals.RETENTION_PROMISED, withheld=request.withheld)
@@ -135,7 +140,7 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
 
 
 def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
-    """What of an advance its firm has paid back, since its contract ended before it was earned."""
+    """Return how much of the advance the contractor has repaid since its contract ended early, or None."""
     contract = db.session.get_one(Contract, request.contract_id)
     if contract.ended_at:
         replaced = db.session.get(AdvanceOwed, contract.id)
@@ -145,9 +150,10 @@ def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
 
 
 def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
-    """A second person saw the money in the account: the payment is taken back, whole, by new postings.
+    """Confirm a proposed payment reversal as a second person and post the payment back in full.
 
-    Once a contract is over, only what its firm can ask for again stays under it.
+    If the contract is over, only what the contractor can request again stays under it; the rest returns to its
+    sources.
     """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     accounts.require_own_hand(by, now)
@@ -198,7 +204,7 @@ def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Mone
 def _owes_less(
     by: Actor, project: Project, contract: Contract, request: PaymentRequest, now: datetime
 ) -> None:
-    """The firm hears what it still has to pay back, or what it may ask for."""
+    """Reduce the advance owed after a reversal and notify the contractor of what it owes or may request."""
     known: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
         words = build_message(notifications.OWES_LESS, **known, owed=owed)
@@ -213,7 +219,7 @@ def _owes_less(
 def decline_reversal(
     by: Actor, project: Project, request: PaymentRequest, reason: str, now: datetime
 ) -> None:
-    """The money is not back: the payment stands."""
+    """Reject a proposed payment reversal because the money has not come back; the payment remains valid."""
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     made = _open(by, project, request, now)
     require(reason.strip(), refusals.REASON_NEEDED)
@@ -227,7 +233,7 @@ def decline_reversal(
 
 
 def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> Reversal:
-    """The reversal that waits, when `by` may decide it: they had no hand in it, and might have paid it."""
+    """Return the pending reversal; raise `Refused` if there is none, or `by` was involved or has a conflict."""
     made = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(made.decided_at is None, refusals.NO_REVERSAL)
     require(not payment_queries.had_a_hand(by.person_id, request, made), refusals.REVERSAL_SAME_PERSON)
@@ -237,7 +243,7 @@ def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -
 
 
 def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:
-    if request.mending_id is None:  # who mends has a time of its own (`retention_queries.standings`)
+    if request.mending_id is None:  # Repair orders have their own deadline (`retention_queries.standings`).
         due = now + timedelta(days=pack_of(project).pay_days)
         title = str(request.number)
         waiting.open_task(

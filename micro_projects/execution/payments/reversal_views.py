@@ -1,4 +1,4 @@
-"""X7: a payment that came back: said by finance, confirmed by somebody else."""
+"""Views to propose, confirm and reject payment reversals (X7)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from micro_projects.web.context import get_actor
 @bp.route("/projects/<code>/payments/<int:number>/reverse", methods=["GET", "POST"])
 @allow("project.propose_reversal")
 def reverse(code: str, number: int) -> Any:
-    """Say that it came back."""
+    """Show and handle finance's form for proposing to reverse a payment that came back."""
     project, form = queries.project(code), Reverse()
     one = queries.payment(project.id, number)
     require(one.state == "released", refusals.NOT_RELEASED)
@@ -46,7 +46,7 @@ def reverse(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/payments/<int:number>/reverse/confirm", methods=["GET", "POST"])
 @allow("project.confirm_reversal")
 def confirm_reversal(code: str, number: int) -> Any:
-    """A second person saw the money."""
+    """Show and handle the second person's confirmation of a payment reversal."""
     project, form = queries.project(code), Confirm()
     one = queries.payment(project.id, number)
     reversal = payment_queries.reversal(one.id)
@@ -71,7 +71,7 @@ def confirm_reversal(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/payments/<int:number>/reverse/decline", methods=["GET", "POST"])
 @allow("project.confirm_reversal")
 def decline_reversal(code: str, number: int) -> Any:
-    """The money is not there."""
+    """Show and handle the form for rejecting a proposed payment reversal."""
     project, form = queries.project(code), Reason()
     one = queries.payment(project.id, number)
     return handle_project_form(

@@ -1,7 +1,7 @@
-"""The conditions of a payment (X7, X11) and what an invoice is compared by: pure.
+"""Pure payment conditions (X7, X11) and invoice number normalisation.
 
-One list, whole: what is met is said as well, with its figures, and who can mend what is not. The page shows it to
-everybody, and the act refuses by it.
+Each condition has a message whether or not it is met, and names who can resolve it. The public payment page shows
+the same list that the commands enforce.
 """
 
 from __future__ import annotations
@@ -20,43 +20,43 @@ CAUSES = {
     "bank": N_("银行退回，钱还是要付"),
     "mistake": N_("付错了，对方已经退回"),
 }
-"""Why a payment is reversed."""
+"""Labels for the causes of a payment reversal."""
 SENT_BACK = CAUSES | {"mistake": N_("对方已经退回")}
-"""What is true of every kind: one out of the retention also comes back so that an earlier one can be reversed."""
+"""Cause labels that suit every payment kind; a retention payment may be returned just to reverse an earlier one."""
 AFTER_SETTLEMENT = ("settled", "evaluating", "closed", "closed_with_reservations", "terminated")
-"""States in which a project's money was given back already: what comes back then is owed, or goes to the pool."""
+"""Project states in which unused money has already been returned to its sources."""
 
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """One condition as it stands: `said` is a message id, `facts` fill it."""
+    """An evaluated payment condition. `said` is a message id and `facts` are its arguments."""
 
     met: bool
     said: str
     facts: Mapping[str, Any] = field(default_factory=dict)
     holder: str = ""
-    """Who can mend it: a key of `rules.HOLDERS`, or nobody but time."""
+    """Who can resolve it: a key of `rules.HOLDERS`, or empty if no party can."""
 
 
 def unmet(conditions: Sequence[Condition]) -> list[Condition]:
-    """What still stands against it."""
+    """Return the conditions that are not met."""
     return [one for one in conditions if not one.met]
 
 
 def invoice_number(typed: str) -> str:
-    """A number as it is compared: half-width, without spaces, in capitals. ``０１ab 2`` is ``01AB2``."""
+    """Normalise an invoice number to half-width upper case without spaces: `０１ab 2` becomes `01AB2`."""
     return "".join(normalize("NFKC", typed).split()).upper()
 
 
 def invoice_facts(issuer: str, number: str, used_before: bool) -> dict[str, Any]:
-    """How a payment names its invoice in public; a retention's return names those it was kept from instead."""
+    """Return the public log facts for a payment's invoice; retention lists the invoices it was withheld from."""
     if not used_before:
         return {"invoice": {"issuer": issuer, "number": number}}
     return {"invoice": {"issuer": issuer, "number": ""}, "kept_from": number.split(",")}
 
 
 def work_verified(title: str, state: str) -> Condition:
-    """A milestone is paid for once it is verified."""
+    """Return the condition that the milestone has been verified."""
     if state == "verified":
         return Condition(True, N_("节点“%(title)s”已经核实。"), {"title": title})
     holder = {"planned": "contractor", "delivered": "supervisor"}.get(state, "worker")
@@ -64,7 +64,7 @@ def work_verified(title: str, state: str) -> Condition:
 
 
 def within_plan(amount: Money, left: Money) -> Condition:
-    """Not more than the payment plan leaves for it."""
+    """Return the condition that `amount` is within what is `left` of the payment plan."""
     known = {"amount": amount, "left": left}
     if amount <= left:
         return Condition(True, N_("没有超过付款计划：还可以请%(left)s。"), known)
@@ -72,14 +72,14 @@ def within_plan(amount: Money, left: Money) -> Condition:
 
 
 def checked(state: str) -> Condition:
-    """Somebody else looked at the request, the work and the invoice."""
+    """Return the condition that a supervisor or worker has verified the request."""
     if state == "requested":
         return Condition(False, N_("还没有由监督员或社区工作者核对。"), {}, "worker")
     return Condition(True, N_("已经由监督员或社区工作者核对。"))
 
 
 def other_hands(reader: int | None, hands: Sequence[int | None]) -> Condition:
-    """Requested, verified and released by three people (invariant 9); `reader` is who would release."""
+    """Return the condition that `reader`, the would-be releaser, is not among earlier `hands` (invariant 9)."""
     if reader is not None and reader in hands:
         return Condition(
             False, N_("您已经经手过这笔款：请款、核对、拨付要由三个不同的人办理。"), {}, "finance"
@@ -88,7 +88,7 @@ def other_hands(reader: int | None, hands: Sequence[int | None]) -> Condition:
 
 
 def money_there(amount: Money, left: Money) -> Condition:
-    """Paid ≤ contracted + supplements (invariant 8)."""
+    """Return the condition that the contract's unpaid balance `left` covers `amount` (invariant 8)."""
     known = {"amount": amount, "left": left}
     if amount <= left:
         return Condition(True, N_("合同里还有%(left)s没有付，够付这笔%(amount)s。"), known)
@@ -96,7 +96,7 @@ def money_there(amount: Money, left: Money) -> Condition:
 
 
 def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
-    """The last part waits for the acceptance, so that a penalty for delay still lowers what is paid."""
+    """Return the condition that the payment leaves `kept` unpaid for a possible late penalty."""
     known = {"left": left, "kept": kept}
     if amount <= left:
         return Condition(True, N_("留出了%(kept)s给可能的逾期违约金。"), known)
@@ -105,14 +105,14 @@ def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
 
 
 def not_held(holds: Sequence[str]) -> list[Condition]:
-    """A supervisor's holds, each in its own words."""
+    """Return one unmet condition for each supervisor's payment hold, or a met one if there are none."""
     if not holds:
         return [Condition(True, N_("没有因为发现事项暂缓付款。"))]
     return [Condition(False, N_("%(hold)s"), {"hold": hold}) for hold in holds]
 
 
 def not_frozen(documents: Sequence[str]) -> Condition:
-    """No court and no audit stopped the project's money."""
+    """Return the condition that the project's funds are not frozen; `documents` are the orders in force."""
     if documents:
         return Condition(
             False, N_("这笔钱被冻结（%(document)s），解冻以前不能付。"), {"document": documents[0]}
@@ -121,7 +121,7 @@ def not_frozen(documents: Sequence[str]) -> Condition:
 
 
 def retention_kept(amount: Money, kept: Money) -> Condition:
-    """What is paid back was kept."""
+    """Return the condition that the retention held covers `amount`."""
     known = {"amount": amount, "kept": kept}
     if amount <= kept:
         return Condition(True, N_("质保金账上有%(kept)s，够付这笔%(amount)s。"), known)
@@ -129,10 +129,11 @@ def retention_kept(amount: Money, kept: Money) -> Condition:
 
 
 def retention_over(until: date | None, today: date) -> Condition:
-    """X11: after its date."""
+    """Return the condition that the warranty period has ended (X11)."""
     if until is None:
         return Condition(False, N_("项目还没有验收，质保期还没有开始。"), {}, "contractor")
-    named = until if today < until else until - timedelta(days=1)  # once it is over: its last day
+    # After the warranty has ended, show its last day.
+    named = until if today < until else until - timedelta(days=1)
     known = {"day": {"day": f"{named.isoformat()}T12:00:00+08:00"}}
     if today < until:
         return Condition(False, N_("质保期还没有满，%(day)s起才能退还质保金。"), known)
@@ -140,12 +141,12 @@ def retention_over(until: date | None, today: date) -> Condition:
 
 
 def still_open(title: str) -> Condition:
-    """X11: what keeps the retention, by its name."""
+    """Return an unmet condition naming an open defect that holds back the retention (X11)."""
     return Condition(False, N_("%(title)s还没有办完。"), {"title": title}, "contractor")
 
 
 def no_defect(open_: int) -> Condition:
-    """X11: with no open defect."""
+    """Return the condition that no findings or warranty defects are open (X11)."""
     if open_:
         return Condition(
             False, N_("还有%(open)d件发现事项或质保期内的问题没有办完。"), {"open": open_}, "contractor"
@@ -154,5 +155,5 @@ def no_defect(open_: int) -> Condition:
 
 
 def causes(kind: str) -> dict[str, str]:
-    """The words for why a payment of this kind is reversed."""
+    """Return the labels of the reversal causes for a payment of this kind."""
     return SENT_BACK if kind in KEPT else CAUSES

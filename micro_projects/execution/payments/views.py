@@ -1,4 +1,4 @@
-"""X7, X11: payment requests and the conditions on which they are released."""
+"""Views to list, show, request, verify, release and return payments (X7, X11)."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ from micro_projects.web.preview import publish
 @bp.get("/projects/<code>/payments")
 @allow("project.read")
 def payments(code: str) -> Any:
-    """Every request to be paid, in order."""
+    """List a project's payment requests in order."""
     whole, after = page_queries.load_project_page(code), paging.after_id()
     rows = page_queries.payments(whole.project.id, after, paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.request.number)
@@ -70,7 +70,7 @@ def payments(code: str) -> Any:
 @bp.get("/projects/<code>/payments/<int:number>")
 @allow("project.read")
 def payment(code: str, number: int) -> Any:
-    """A request with every condition, met or not."""
+    """Show a payment request with its conditions, invoice and the actions open to the viewer."""
     by = get_actor_or_none()
     whole = page_queries.load_project_page(code, by.id if by else 0)
     line = page_queries.payment(whole.project.id, number)
@@ -105,7 +105,7 @@ def payment(code: str, number: int) -> Any:
 
 
 def _may_open(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
-    """The invoice: the offices, and who speaks for its firm now."""
+    """Return whether `by` may open the invoice file: staff, or the payee's current representative."""
     if by.holds(READERS, whole.project.path):
         return True
     if "contractor" not in by.roles or request.file_id is None:
@@ -117,7 +117,7 @@ def _may_open(whole: page_queries.ProjectPage, request: PaymentRequest, by: Acto
 
 
 def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:
-    """Whether the reader carries a request on or sends it back; why not, where they stand aside."""
+    """Return template flags for whether `by` may advance or return a request, and why not if recused."""
     project = whole.project
 
     def can(name: str) -> bool:
@@ -143,10 +143,11 @@ def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor
 def _conditions(
     project: Project, request: PaymentRequest, buyer: invoices.Buyer | None
 ) -> list[dict[str, Any]]:
-    """Each condition as people read it; none once it is paid or sent back."""
+    """Return the release conditions as display rows; empty once the request is no longer open."""
     if request.state not in queries.OPEN_PAYMENTS:
         return []
-    by = get_actor_or_none()  # whether somebody had a hand in it matters to those who could release it
+    # The three-person rule is checked only for viewers who could release the payment.
+    by = get_actor_or_none()
     finance = by if may(by, "project.release_payment", project.place_id, project.path) else None
     conditions = payment_conditions.to_release(project, request, finance, now(), buyer)
     return [
@@ -162,7 +163,7 @@ def _conditions(
 @bp.route("/projects/<code>/payments/new", methods=["GET", "POST"])
 @allow("project.request_payment")
 def request_payment(code: str) -> Any:
-    """Ask to be paid."""
+    """Show and handle the contractor's payment request form."""
     project = queries.project(code)
     firm = award_queries.contractor_of(get_actor().id)
     signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
@@ -213,7 +214,7 @@ def request_payment(code: str) -> Any:
 
 
 class Payable(NamedTuple):
-    """Something a firm may ask for, in words, and how much of it is left."""
+    """An option in the payment request form: its key, label and the amount still available."""
 
     what: str
     words: str
@@ -221,7 +222,10 @@ class Payable(NamedTuple):
 
 
 def _under_each(project: Project, signed: Sequence[Contract]) -> list[Payable]:
-    """Under all that a firm signed, oldest first; ``advance@1`` is of the first, where it signed again."""
+    """Return the payable items under all of a company's contracts, oldest first.
+
+    Keys under earlier contracts end in the contract's position, as in `advance@1`.
+    """
     earlier = [
         Payable(
             f"{one.what}@{n}",
@@ -235,13 +239,13 @@ def _under_each(project: Project, signed: Sequence[Contract]) -> list[Payable]:
 
 
 def _under(signed: Sequence[Contract], what: str) -> Contract | None:
-    """The contract that one of these choices is about."""
+    """Return the contract to which the option key `what` refers, or None if `signed` is empty."""
     n = what.partition("@")[2]
     return signed[int(n) - 1 if n else -1] if signed else None
 
 
 def _payable(project: Project, contract: Contract) -> list[Payable]:
-    """What a firm may ask for under one contract; the retention once its date has come."""
+    """Return the advance, milestones and, after the warranty, retention still payable under one contract."""
     left = payment_conditions.advance_left(contract)
     found = [Payable("advance", _("预付款，还可请%(left)s", left=left), left)]
     milestones = [(one, unasked) for one, unasked in payment_queries.payables(contract.id) if unasked]
@@ -257,7 +261,7 @@ def _payable(project: Project, contract: Contract) -> list[Payable]:
 
 
 def _for_mending(project: Project, mendings: Sequence[Mending]) -> list[Payable]:
-    """What a firm may ask for that mended in the contractor's place."""
+    """Return the payable items for a company's repair orders."""
     stands = retention_queries.standings(project.id, now()) if mendings else {}
     left = [(row, stands[row.id].to_ask) for row in mendings]
     return [
@@ -270,7 +274,7 @@ def _for_mending(project: Project, mendings: Sequence[Mending]) -> list[Payable]
 @bp.post("/projects/<code>/payments/<int:number>/verify")
 @allow("project.verify_payment")
 def verify_payment(code: str, number: int) -> Any:
-    """Checked against the work and the invoice."""
+    """Mark a payment request as verified and redirect to its page."""
     project = queries.project(code)
     one = queries.payment(project.id, number)
     with publish() as at:
@@ -281,7 +285,7 @@ def verify_payment(code: str, number: int) -> Any:
 @bp.post("/projects/<code>/payments/<int:number>/release")
 @allow("project.release_payment")
 def release_payment(code: str, number: int) -> Any:
-    """Paid."""
+    """Release a verified payment and redirect to its page."""
     project = queries.project(code)
     one = queries.payment(project.id, number)
     with publish() as at:
@@ -292,7 +296,7 @@ def release_payment(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/payments/<int:number>/return", methods=["GET", "POST"])
 @allow("project.return_payment")
 def return_payment(code: str, number: int) -> Any:
-    """Back to the contractor, with a reason."""
+    """Show and handle the form for returning a payment request to the contractor."""
     project, form = queries.project(code), Reason()
     one = queries.payment(project.id, number)
     return handle_project_form(

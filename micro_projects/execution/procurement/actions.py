@@ -1,4 +1,4 @@
-"""X3: invite quotations; a firm seals its own, replaces or withdraws it until the opening."""
+"""Commands to invite quotations and to submit, replace or withdraw a sealed quotation (X3)."""
 
 from __future__ import annotations
 
@@ -43,9 +43,10 @@ def procure(
     now: datetime,
     papers: Mapping[str, int] | None = None,
 ) -> Procurement:
-    """Invite quotations: one (with a reason in `text`) or several, by the amount.
+    """Start procurement and return its first invitation to quote.
 
-    `papers` are files to quote by: a key of `rules.PAPERS` and the file's id.
+    The amount decides whether several quotations are needed; asking for one needs a reason in `text`. `papers` maps
+    keys of `rules.PAPERS` to file ids.
     """
     permit(by, "project.procure", project.place_id, project.path)
     apply_transition(project, MACHINE, "procure", by=by, at=now)
@@ -61,7 +62,10 @@ def reinvite(
     now: datetime,
     papers: Mapping[str, int] | None = None,
 ) -> Procurement:
-    """Invite once more: too few, too dear, or the award did not stand. Papers hold on, unless the content changed."""
+    """Issue and return a further invitation to quote, after the previous one produced no lasting award.
+
+    The earlier documents are reused unless the scope changed. Raises `Refused` if no further attempt is allowed.
+    """
     permit(by, "project.reinvite", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
@@ -75,7 +79,10 @@ def reinvite(
 
 
 def may_reinvite(before: Procurement | None) -> bool:
-    """Firms are invited twice at most, unless the last invitation or its award did not stand, or money was added."""
+    """Return whether another invitation may follow `before`.
+
+    The limit is two, unless the last one or its award was voided, it was cut short or the project was rescoped.
+    """
     if before is None or before.attempt == 1:
         return True
     return _counts_for_nothing(before) or rescoped_since(before) or cut_short(before)
@@ -88,36 +95,39 @@ def _next_attempt(before: Procurement | None) -> int:
 
 
 def cut_short(invitation: Procurement) -> bool:
-    """Whether holidays entered since left the firms less than their working days: it is repeated, not counted."""
+    """Return whether holidays added later left bidders too few working days; the attempt then does not count."""
     project = queries.by_id(invitation.project_id)
     first = places.due_after(invitation.invited_at, pack_of(project).quote_days)
     return invitation.method == "several" and invitation.opens_at < first
 
 
 def _counts_for_nothing(invitation: Procurement) -> bool:
-    """It or its award fell, or it asked one firm where the money asks for several: the next is a first one."""
+    """Return whether the next invitation counts as a first attempt.
+
+    It does if this one was voided or led to an award, or asked one bidder although several are now required.
+    """
     if invitation.void_at is not None or award_queries.was_awarded(invitation.id):
         return True
     return invitation.method == "single" and method(queries.by_id(invitation.project_id)) == "several"
 
 
 def money(project: Project) -> Money:
-    """What quotations are invited for: the resolved amount, with what was added or contributed since."""
+    """Return the procurement budget: the approved amount, or the committed balance if that is higher."""
     return max(project.approved, ledger.balance(project.id, "committed"))
 
 
 def method(project: Project) -> str:
-    """``single`` where one firm may be asked, by that money; else ``several``."""
+    """Return the procurement method for the project's budget: `single` or `several` quotations."""
     return rules.method(money(project), pack_of(project).quotations_from)
 
 
 def earliest(project: Project, now: datetime) -> datetime:
-    """When quotations invited now may be opened: the pack's working days from now on; a single one at any time."""
+    """Return the earliest opening time for an invitation issued now; a single quotation has no minimum period."""
     return now if method(project) == "single" else places.due_after(now, pack_of(project).quote_days)
 
 
 def usual_opening(project: Project, now: datetime) -> datetime:
-    """Ten o'clock on the first working day after the firms had their time: what an invitation begins with."""
+    """Return the default opening time: 10:00 on the first working day after the quotation period."""
     return places.due_after(now, pack_of(project).quote_days + 1) - timedelta(hours=14)
 
 
@@ -179,7 +189,7 @@ def _invited(project: Project, now: datetime) -> list[int]:
 
 
 def restored(since: datetime, now: datetime) -> None:
-    """The database is as it was at `since`. Who has quoted since is not known: all who were invited hear of it."""
+    """Notify invited bidders, after a backup from `since` was restored, that later quotations may be lost."""
     for project, invitation in open_at(since):
         facts = {"title": project.title, "since": {"moment": since.isoformat()}}
         if now < invitation.opens_at and keys.pairs().private(invitation.public_key) is not None:
@@ -192,7 +202,11 @@ def restored(since: datetime, now: datetime) -> None:
 def require_can_quote(
     by: Actor, project: Project, amount: Money, days: int, now: datetime
 ) -> tuple[Contractor, Procurement]:
-    """The firm that quotes and the invitation it answers; refused when this could not be sealed now."""
+    """Validate a quotation and return the bidder and the open invitation.
+
+    Raises `Refused` if quoting is closed, the amount or days are not positive, or the bidder is suspended or is
+    connected with the proposal's authors.
+    """
     permit(by, "project.quote", project.place_id, project.path)
     firm = firm_of(by)
     require(amount > ZERO, NOTHING_TO_MOVE)
@@ -211,10 +225,10 @@ def quote(
     now: datetime,
     instead: str | None = None,
 ) -> Quotation:
-    """Seal a firm's quotation, in place of its earlier one: from here on nobody reads it, the firm included.
+    """Encrypt and store a quotation, replacing the bidder's earlier one, and return it.
 
-    `instead` is the receipt that stood when the firm looked through it (none: an empty one). A page sent again
-    brings no quotation back that was replaced or withdrawn since.
+    Not even the bidder can read it before the opening. `instead` is the receipt current when the form was previewed
+    (empty if none), so that resubmitting a stale page cannot restore an old quotation.
     """
     firm, invitation = require_can_quote(by, project, amount, days, now)
     quotation = award_queries.own_quotation(invitation.id, firm.id)
@@ -231,13 +245,13 @@ def quote(
 
 
 def require_not_suspended(firm: Contractor, now: datetime) -> None:
-    """Refuse a firm that is not to quote or be awarded for some months."""
+    """Raise `Refused` if the contractor is currently suspended."""
     until = firm_queries.suspended_until(firm.id, now)
     require(until is None, refusals.SUSPENDED, firm=firm.name, until=until)
 
 
 def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
-    """A firm takes its own back before the opening: nothing of it stays but that it was there."""
+    """Withdraw the bidder's quotation before the opening, erasing its content."""
     permit(by, "project.quote", project.place_id, project.path)
     invitation, firm = _running(project, now, refusals.WITHDRAWING_OVER), firm_of(by)
     quotation = award_queries.own_quotation(invitation.id, firm.id)

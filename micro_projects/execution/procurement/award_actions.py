@@ -1,4 +1,4 @@
-"""X3: award with a reason (E1); what an upheld objection does to it."""
+"""Commands to award a contract, post notice E1 and cancel awards (X3)."""
 
 from __future__ import annotations
 
@@ -40,7 +40,11 @@ VOID = N_("项目%(code)s“%(title)s”第%(number)d次邀请的程序不合规
 
 
 def award(by: Actor, project: Project, contractor_id: int, reason: str, now: datetime) -> Award:
-    """The officer chooses a quotation; the choice goes on notice (E1), with what ties the firm to whom."""
+    """Award the project to a bidder, post notice E1 with any conflicts of interest, and return the award.
+
+    Raises `Refused` if there are too few independent quotations, the price exceeds the budget, the bidder is
+    ineligible, `by` has a conflict of interest or a required reason is missing.
+    """
     permit(by, "project.award", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
@@ -81,7 +85,7 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
 def _require_enough(
     invitation: Procurement, quoted: Sequence[tuple[Quotation, Contractor]], ties: Sequence[Tie]
 ) -> int:
-    """How many quotations there are, those that belong together counted as one."""
+    """Return the number of independent quotations (related bidders count once); raise `Refused` if too few."""
     have = procurement_rules.independent([firm.id for _, firm in quoted], ties)
     require(have >= invitation.need or not cut_short(invitation), refusals.CUT_SHORT)
     enough = rules.enough(have, invitation.need, invitation.attempt)
@@ -136,11 +140,11 @@ def _post_award(
 
 
 def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """An objection to E1 was upheld: a wrong fact is put right and posted again, else the award falls.
+    """Apply an upheld objection to an award notice (E1), unless a contract has already been signed.
 
-    Upheld against the substance another quotation may be chosen; against the procedure all of them are void. Of a
-    terminated project nothing is posted again, and nobody else is chosen. An award that fell already takes no later
-    one with it, unless both rest on the invitation whose procedure was wrong. None falls from under a contract.
+    Outcome `fact` posts a correction, `substance` cancels the award and `procedure` also voids all quotations. A
+    terminated project gets no correction or new award. An objection to an earlier award affects the current one
+    only if both came from the invitation whose procedure was faulty.
     """
     if project.state != "terminated" and queries.contract(project.id) is not None:
         return
@@ -169,7 +173,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
 
 
 def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
-    """The contract is to be signed and the firm is suspended: its award falls, in public. Whether it did."""
+    """Cancel the pending award if its contractor is suspended, publish that, and return whether it was cancelled."""
     permit(by, "project.drop_award", project.place_id, project.path)
     made = award_queries.award(project.id) if project.state == "procuring" else None
     if made is None or firm_queries.suspended_until(made.contractor_id, now) is None:
@@ -183,7 +187,7 @@ def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
 
 
 def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:
-    """The invitation that a notice's award came from, while one is still chosen from its quotations."""
+    """Return the invitation behind an award notice if awards can still be made from it, otherwise None."""
     last = award_queries.procurement(project.id)
     if project.state != "procuring" or last is None or last.void_at is not None:
         return None
@@ -198,7 +202,7 @@ def _void(project: Project, invitation: Procurement, now: datetime) -> None:
 
 
 def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: datetime) -> None:
-    """The award falls; the officer awards another quotation or invites anew."""
+    """Cancel an award and, unless the project is terminated, reopen the officer's task to award it."""
     made.cancelled_at, made.cancelled_reason = now, reason
     db.session.flush()
     journal.write_audit_entry(by, "project.cancel_award", project.ref, now, award=made.id)

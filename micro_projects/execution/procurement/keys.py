@@ -1,4 +1,4 @@
-"""The key that an invitation's quotations are sealed to: its private half is a file until they are opened."""
+"""Key pairs that encrypt an invitation's quotations. The private key is a file until the opening."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from micro_projects.kernel.key_pairs import KeyPairs
 
 
 def pairs() -> KeyPairs:
-    """Keys of invitations that run, beside those of rounds."""
+    """Return the key store for open invitations to quote."""
     keys: Path = current_app.extensions["settings"].keys
     return KeyPairs(keys / "quotations")
 
 
 def destroy_once_opened(public_key: bytes) -> None:
-    """The key goes when the opening is written for good, not when it is rolled back."""
+    """Shred an invitation's private key after the current transaction commits; a rollback leaves it intact."""
     file = pairs().path(public_key)
     once_written(lambda: atomic_file.shred(file))

@@ -1,4 +1,4 @@
-"""Invitations to quote, sealed quotations, what ties bidders, awards (X3)."""
+"""Models for invitations to quote, sealed quotations, bidders' relationships and awards (X3)."""
 
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from micro_projects.kernel.money import Money
 
 
 class Procurement(Base):
-    """One invitation to quote: until when, and when the quotations were opened together."""
+    """An invitation to quote, with its deadline and the time its quotations were opened."""
 
     __tablename__ = "procurement"
     __table_args__ = (
@@ -28,14 +28,14 @@ class Procurement(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     number: Mapped[int]
     attempt: Mapped[int]
-    """First or second invitation for the same contract."""
+    """1 or 2: the attempt for the same contract."""
     method: Mapped[str]
     need: Mapped[int]
-    """How many quotations the rule pack asks for."""
+    """The number of quotations required by the cycle rules."""
     text: Mapped[str] = mapped_column()
-    """What is to be quoted; for a single quotation, why no more are asked."""
+    """The requirements; for a single quotation, the reason for not asking for more."""
     public_key: Mapped[bytes] = mapped_column(unique=True)
-    """What quotations are sealed to; the private half is a file (`keys`) until they are opened."""
+    """The key that encrypts quotations; the private half is a file (see `keys`) until the opening."""
     invited_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     invited_at: Mapped[datetime] = mapped_column()
     opens_at: Mapped[datetime]
@@ -43,14 +43,14 @@ class Procurement(Base):
     opened_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     void_at: Mapped[datetime | None]
     void_why: Mapped[str | None]
-    """Why nothing can be awarded by it; a key of `rules.VOID`."""
+    """Why the invitation is void; a key of `rules.VOID`."""
     text_told: Mapped[str] = column_property(
         telling.redact_column(text, "project", project_id, "project.invite", "facts", at=invited_at)
     )
 
 
 class ProcurementFile(Base):
-    """A drawing or a bill of quantities that firms quote by."""
+    """A document attached to an invitation, such as a drawing or bill of quantities."""
 
     __tablename__ = "procurement_file"
     __table_args__ = (CheckConstraint("what IN ('drawing','bill','other')", name="what"),)
@@ -62,7 +62,7 @@ class ProcurementFile(Base):
 
 
 class Quotation(Base):
-    """A quotation (报价): sealed until the opening, then in clear; or withdrawn, and nothing is left of it."""
+    """A quotation (报价): encrypted until the opening, then readable. Withdrawal erases its content."""
 
     __tablename__ = "quotation"
     __table_args__ = (
@@ -84,11 +84,11 @@ class Quotation(Base):
     procurement_id: Mapped[int] = mapped_column(ForeignKey("procurement.id"))
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"), index=True)
     receipt: Mapped[str]
-    """What the firm was shown: the hash of all it said, with a salt (`sealing`)."""
+    """The salted hash of the quotation, shown to the bidder (see `sealing`)."""
     sealed: Mapped[bytes | None]
     amount: Mapped[Money | None]
     days: Mapped[int | None]
-    """How many days the work takes; none in clear: from before firms were asked that."""
+    """The duration of the work in days; None while sealed, and for quotations older than this field."""
     text: Mapped[str | None] = mapped_column()
     salt: Mapped[str | None]
     at: Mapped[datetime]
@@ -101,7 +101,7 @@ class Quotation(Base):
 
 
 class BidderTie(Base):
-    """What ties a bidder to another, or to somebody who decides or supervises; found at the opening, or since."""
+    """A detected relationship between a bidder and another bidder, or a person who decides or supervises."""
 
     __tablename__ = "bidder_tie"
     __table_args__ = (
@@ -124,7 +124,7 @@ class BidderTie(Base):
 
 
 class Award(Base):
-    """Whom the officer chose, and why (中选); in force until cancelled by an upheld objection or a replacement."""
+    """The officer's choice of bidder, with the reason (中选). In force until `cancelled_at` is set."""
 
     __tablename__ = "award"
     __table_args__ = (
@@ -156,7 +156,7 @@ for table in ("procurement", "quotation", "award"):
     never_deleted(table)
 append_only("bidder_tie")
 append_only("procurement_file")
-# Nobody hurries an opening, or asks for something else once firms have quoted.
+# An invitation's opening time and requirements cannot be changed.
 add_check_trigger(
     "procurement_fixed",
     "procurement",
@@ -182,7 +182,8 @@ add_check_trigger(
     when="INSERT",
     sqlite_if="NEW.sealed IS NULL OR " + _TOO_LATE.format(at="NEW.at"),
 )
-# Replaced or withdrawn until the opening; in clear only by it, as it was sealed; then never again.
+# A quotation can be replaced or withdrawn only before the opening, is decrypted only then, and is fixed
+# afterwards.
 add_check_trigger(
     "quotation_sealed",
     "quotation",
@@ -206,7 +207,7 @@ add_check_trigger(
         "OR NEW.contractor_id <> OLD.contractor_id"
     ),
 )
-# What is awarded was quoted, by that firm, for that project, and opened.
+# An award must match an opened quotation of that bidder for that project.
 add_check_trigger(
     "award_quoted",
     "award",
@@ -217,14 +218,14 @@ add_check_trigger(
         "AND p.project_id = NEW.project_id AND p.void_at IS NULL)"
     ),
 )
-# Whose award fell is not chosen again by the same quotation.
+# A quotation can be awarded only once.
 add_check_trigger(
     "award_once",
     "award",
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM award a WHERE a.quotation_id = NEW.quotation_id)",
 )
-# Nobody awards to a firm they are tied to.
+# No one may award to a bidder with which they have a conflict of interest.
 add_check_trigger(
     "award_tied",
     "award",
@@ -235,7 +236,7 @@ add_check_trigger(
         "OR EXISTS (SELECT 1 FROM contractor c WHERE c.id = NEW.contractor_id AND c.person_id = NEW.by_id)"
     ),
 )
-# Who is suspended neither quotes nor is awarded.
+# A suspended contractor can neither quote nor be awarded.
 _SUSPENDED = (
     "EXISTS (SELECT 1 FROM suspension s WHERE s.contractor_id = NEW.contractor_id AND s.state = 'imposed' "
     "AND s.begins_at <= NEW.at AND s.ends_at > NEW.at)"

@@ -1,4 +1,4 @@
-"""X3: who takes an office after an award is compared with its firm, as everybody was who held one then."""
+"""Conflict-of-interest checks for staff who take up or leave a role after an award (X3)."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 
 MOST_ASKED = 3
-"""For so many steps another is asked for at once: who is registered then takes the others too."""
+"""The most tasks to request a substitute for at once; a new appointee can take the others too."""
 
 
 def compare(holding: RoleHolding, now: datetime) -> None:
-    """Keep what ties them to a firm that won in their places, with each invitation that it won."""
+    """Record a new role holder's conflicts of interest with contractors that won awards in their area."""
     who, role = holding.person_id, holding.role
     ties = tie_queries.own_ties(who, role, now) if role in tie_queries.OFFICES else []
     if not ties:
@@ -44,7 +44,10 @@ def compare(holding: RoleHolding, now: datetime) -> None:
 
 
 def after_leaving(holding: RoleHolding, now: datetime) -> None:
-    """Those who stay in the office may all be tied. A term that ends on a later day is left to the step's limit."""
+    """Request a substitute if all remaining holders of a role have conflicts of interest after one leaves.
+
+    Does nothing if the term ends on a later day; the task's deadline covers that case.
+    """
     today = now.astimezone(ZONE).date()
     if holding.role not in tie_queries.OFFICES or (holding.until_on or date.max) > today:
         return
@@ -71,7 +74,7 @@ def _won(firms: Collection[int], path: str) -> Executable:
 
 
 def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
-    """What waits for their office in those projects may be on no desk."""
+    """Request another holder of `role` for these invitations' open tasks that no current holder may do."""
     today = now.astimezone(ZONE).date()
     for wait in db.session.scalars(*_waits(role, list(invitations), today)).unique().all():
         waiting.ask_for_another(queries.by_id(wait.project_id), wait.what, wait.holder, now, wait.ref_id)
@@ -79,7 +82,7 @@ def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
 
 @built_once
 def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]:
-    """Those first for which the office has nobody who was not found tied."""
+    """Select up to `MOST_ASKED` open tasks of `role`, those without a conflict-free holder first."""
     above = get_alias(Place, "above")
     tied = exists().where(
         BidderTie.person_id == RoleHolding.person_id, BidderTie.procurement_id == Procurement.id

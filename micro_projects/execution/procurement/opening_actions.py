@@ -1,4 +1,4 @@
-"""X3: all quotations are opened at once, compared with one another and with those who decide; the key is destroyed."""
+"""Commands to open all quotations together, detect related parties and destroy the key (X3)."""
 
 from __future__ import annotations
 
@@ -35,7 +35,10 @@ VOID = N_("项目%(code)s“%(title)s”的报价有的无法开启，为公平�
 
 
 def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
-    """All at once, not before the time named in the invitation; if one cannot be read, none is."""
+    """Decrypt and publish all quotations of the current invitation, and return the invitation.
+
+    If any is unreadable, none is revealed and the invitation is void. Raises `Refused` before the opening time.
+    """
     permit(by, "project.open_quotations", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
@@ -123,7 +126,7 @@ def _disclose(
 def note_ties(
     project: Project, invitation: Procurement, firms: Sequence[Contractor], now: datetime
 ) -> list[Tie]:
-    """Compare once more, and keep what is new: what was found once stays found."""
+    """Detect bidders' relationships and conflicts of interest, store the new ones and return all found so far."""
     known = [
         Tie(row.contractor_id, row.why, row.other_id, row.person_id, row.role or "")
         for row in procurement_queries.ties(invitation.id)
@@ -149,7 +152,7 @@ def note_ties(
 
 
 def tie_facts(found_: Sequence[Tie], firms: Sequence[Contractor]) -> list[dict[str, Any]]:
-    """Ties as they are disclosed: firms and people by the names everybody reads."""
+    """Return relationships as public log facts, with companies and people under their public names."""
     called = {firm.id: firm.name for firm in firms}
     names = people.names([tie.person for tie in found_ if tie.person is not None])
     return [

@@ -1,4 +1,4 @@
-"""All quotations side by side: what decides first, and what is known of each firm."""
+"""Template data for the side-by-side comparison of quotations."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.kernel.money import ZERO, Money
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One opened quotation beside the others."""
+    """One opened quotation in the comparison table."""
 
     quotation: Quotation
     firm: Contractor
@@ -27,33 +27,35 @@ class Line:
     above_lowest: Money
     record: Record
     fell: bool
-    """An award to it was cancelled before a contract."""
+    """Whether its award was cancelled before a contract was signed."""
     replaced: bool = False
-    """Its firm signed, and another took over."""
+    """Whether its bidder signed a contract and was later replaced."""
     suspended: bool = False
-    """It fell because its firm was suspended, not by an objection."""
+    """Whether its award was cancelled because the bidder was suspended."""
 
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """What the page says of an opening."""
+    """The opened quotations of an invitation and the relationships detected."""
 
     lines: list[Line]
     independent: int
     ties: list[str]
-    """What was found, in words."""
+    """Descriptions of the detected relationships."""
     rest: Money | None = None
-    """What there was for the rest of the work, where another firm took over; None: it is about the whole."""
+    """The budget for the remaining work after a replacement; None if the invitation covers the entire project."""
 
     @property
     def lowest(self) -> Money:
-        """Nothing when nobody quoted."""
+        """The lowest quoted amount; zero if there are no quotations."""
         return self.lines[0].amount if self.lines else ZERO
 
 
 def comparison(invitation: Procurement | None) -> Comparison:
-    """An invitation's opened quotations, lowest first: five statements, however many there are; two more when it is
-    not the first."""
+    """Build the comparison of an invitation's opened quotations, lowest first; empty before the opening.
+
+    The number of queries does not depend on the number of quotations.
+    """
     quoted = award_queries.quotations(invitation.id) if invitation and invitation.opened_at else []
     if not quoted or invitation is None:
         return Comparison([], 0, [])
@@ -94,12 +96,12 @@ def _said(tie: BidderTie, firms: dict[int, Contractor], names: dict[int, str]) -
 
 
 def lede(invitation: Procurement | None, compared: Comparison, winner: str, award: Money | None) -> str:
-    """What the reader came for: who won, or where it stands."""
+    """Return the procurement page's lead sentence: the winner or the current status."""
     came = len(compared.lines)
     if invitation is None:
         return str(_("还没有邀请报价。"))
     if invitation.opened_at is None:
-        return ""  # the page says until when, with the time as people write it
+        return ""  # The template shows the formatted deadline instead.
     if invitation.void_at is not None:
         why = _(procurement_rules.VOID[str(invitation.void_why)])
         return str(_("这次邀请的报价已经作废（%(why)s），将重新邀请。", why=why))
@@ -113,7 +115,7 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
 
 
 def lede_when_over(invitation: Procurement | None, came: int) -> str:
-    """The same of a project that was terminated while no award stood."""
+    """Return the procurement page's lead sentence for a project terminated without an award."""
     if invitation is not None and invitation.opened_at is None:
         return str(_("项目已经终止，不再收报价；收到的不开启，谁也看不到金额。"))
     if came:
@@ -122,7 +124,7 @@ def lede_when_over(invitation: Procurement | None, came: int) -> str:
 
 
 def share_of(amount: Money, of: Money) -> str:
-    """How far an amount lies from another, in percent, for reading: ``−4%``."""
+    """Format the percentage by which `amount` differs from `of`, such as `−4%`; empty if `of` is zero."""
     if not of:
         return ""
     percent = round((amount - of).fen * 100 / of.fen)
@@ -130,7 +132,7 @@ def share_of(amount: Money, of: Money) -> str:
 
 
 def record_of(record: Record) -> str:
-    """A firm's past performance in a few words."""
+    """Return a short translated summary of a contractor's performance record."""
     if not record.contracts:
         return str(_("第一次承接"))
     said = str(_("承接过%(n)d个项目", n=record.contracts))

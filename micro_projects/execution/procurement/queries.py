@@ -1,4 +1,4 @@
-"""Invitations and quotations, as acts and pages need them."""
+"""Queries for invitations, quotations and awards."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from micro_projects.kernel.money import Money
 
 
 def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
-    """What was sealed for an invitation and not withdrawn, as it came."""
+    """Return an invitation's still-encrypted quotations with their bidders, in order of submission."""
     query = (
         select(Quotation, Contractor)
         .join(Contractor, Contractor.id == Quotation.contractor_id)
@@ -41,7 +41,7 @@ def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
 
 
 class Paper(NamedTuple):
-    """A file that firms quote by."""
+    """A document attached to an invitation."""
 
     what: str
     """A key of `rules.PAPERS`."""
@@ -49,7 +49,7 @@ class Paper(NamedTuple):
 
 
 def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
-    """Drawings first, then the bill of quantities, then the rest: one statement."""
+    """Return an invitation's documents: drawings, then the bill of quantities, then others."""
     if invitation is None:
         return []
     papers = (Paper(*row) for row in db.session.execute(*_papers_of(invitation.id)))
@@ -63,12 +63,12 @@ def _papers_of(procurement_id: int) -> Select[str, File]:
 
 
 def papers_that_hold(before: Procurement | None) -> Sequence[Paper]:
-    """What the next invitation has as well: nothing, when other content was resolved."""
+    """Return the documents that carry over to the next invitation; none if the scope has changed."""
     return papers_of(before) if before and before.void_why != "rescoped" else []
 
 
 def rescoped_since(invitation: Procurement) -> bool:
-    """Whether other content or more money took effect after an invitation was opened."""
+    """Return whether a pre-contract variation took effect after the invitation was opened."""
     if invitation.opened_at is None:
         return False
     query = select(Variation.id).where(
@@ -80,7 +80,7 @@ def rescoped_since(invitation: Procurement) -> bool:
 
 
 def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
-    """The unopened invitations that still took quotations at a moment, with their projects."""
+    """Return (project, invitation) for unopened invitations whose deadline is after `moment`."""
     query = (
         select(Project, Procurement)
         .join(Procurement, Procurement.project_id == Project.id)
@@ -90,7 +90,7 @@ def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
 
 
 def running_keys() -> set[bytes]:
-    """The public keys of invitations whose quotations are still to be opened: in a terminated project none are."""
+    """Return the public keys of unopened invitations, except those of terminated projects."""
     query = select(Procurement.public_key).join(Project, Project.id == Procurement.project_id)
     return set(
         db.session.scalars(query.where(Procurement.opened_at.is_(None), Project.state != "terminated"))
@@ -98,7 +98,7 @@ def running_keys() -> set[bytes]:
 
 
 def ties(procurement_id: int) -> Sequence[BidderTie]:
-    """What was found to tie an invitation's bidders, as it was found."""
+    """Return the relationships detected for an invitation's bidders, oldest first."""
     return db.session.scalars(*_ties(procurement_id)).all()
 
 
@@ -108,7 +108,7 @@ def _ties(procurement_id: int) -> Select[BidderTie]:
 
 
 def awarded_before(procurement_id: int) -> set[int]:
-    """Quotations of an invitation whose award fell: they are not chosen again."""
+    """Return the ids of an invitation's quotations whose award was cancelled; they cannot win again."""
     return set(db.session.scalars(*_awarded_before(procurement_id)))
 
 
@@ -119,14 +119,14 @@ def _awarded_before(procurement_id: int) -> Executable:
 
 
 def fell_by_suspension(procurement_id: int) -> set[int]:
-    """Those of them whose firm was suspended before it signed."""
+    """Return the ids of an invitation's quotations whose award was cancelled because of a suspension."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
     fell = (Quotation.procurement_id == procurement_id, Award.cancelled_reason == FIRM_SUSPENDED)
     return set(db.session.scalars(query.where(*fell)))
 
 
 def replaced(procurement_id: int) -> set[int]:
-    """Those of them whose firm signed, and was replaced by another."""
+    """Return the ids of an invitation's quotations whose bidder signed a contract and was replaced."""
     query = (
         select(Award.quotation_id)
         .join(Quotation, Quotation.id == Award.quotation_id)
@@ -137,7 +137,7 @@ def replaced(procurement_id: int) -> set[int]:
 
 
 def rest_for(invitation: Procurement) -> Money | None:
-    """What a project had for the rest of its work when another firm was looked for; None: it was for the whole."""
+    """Return the budget left when the invitation was issued, or None if no contractor had been replaced."""
     debit = get_alias(LedgerAccount, "debit")
     inward = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
     credit = get_alias(LedgerAccount, "credit")
@@ -156,7 +156,7 @@ def rest_for(invitation: Procurement) -> Money | None:
 
 
 def of_person(procurement_id: int, person_id: int) -> Quotation | None:
-    """What the firm somebody speaks for quoted."""
+    """Return the quotation of the company this person represents, or None."""
     query = select(Quotation).join(Contractor, Contractor.id == Quotation.contractor_id)
     return db.session.scalar(
         query.where(Quotation.procurement_id == procurement_id, Contractor.person_id == person_id)
@@ -164,7 +164,7 @@ def of_person(procurement_id: int, person_id: int) -> Quotation | None:
 
 
 def of_bidder(by: Actor | None, invitation: Procurement | None) -> Quotation | None:
-    """What the reader's firm quoted, unless it took it back."""
+    """Return the quotation of `by`'s company for an invitation, or None if there is none or it was withdrawn."""
     if by is None or invitation is None or "contractor" not in by.roles:
         return None
     quotation = of_person(invitation.id, by.id)
@@ -172,14 +172,14 @@ def of_bidder(by: Actor | None, invitation: Procurement | None) -> Quotation | N
 
 
 def open_to_objections(project_id: int, now: datetime) -> Notice | None:
-    """The notice of award (E1) while anybody may still object."""
+    """Return the project's latest award notice (E1) if it is still open to objections, otherwise None."""
     newest = notices.newest(project_id, "E1")
     notice = newest[0] if newest else None
     return notice if notice and notice.ends_at and now < notice.ends_at else None
 
 
 def award_let_go(project_id: int) -> bool:
-    """Whether an award is in force and its own notice let go: that of one that fell may end as well."""
+    """Return whether the project has a current award and its latest notice (E1) has taken effect."""
     newest = notices.newest(project_id, "E1")
     in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
     return bool(newest and newest[1].released_at and db.session.scalar(in_force))

@@ -1,7 +1,7 @@
-"""What a firm quotes (报价), and the receipt by which it knows its own again. Pure; also read by `verify`.
+"""The content of a quotation (报价) and its receipt. Pure; also used by `verify`.
 
-The receipt is a hash of everything that was said, with a salt that is sealed too: it tells nothing before the opening,
-and anybody can work it out from what is disclosed then.
+The receipt hashes the content with a sealed salt. It reveals nothing before the opening, and anyone can recompute
+it from what is published then.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ _BITS = 160
 
 @dataclass(frozen=True, slots=True)
 class Quoted:
-    """One quotation in clear: for which invitation, by which firm, how much, how many days, with what."""
+    """The plaintext content of a quotation, including the invitation it answers and its salt."""
 
     project: str
     number: int
     contractor: str
-    """The firm's credit code."""
+    """The bidder's credit code."""
     fen: int
     days: int
     text: str
@@ -31,15 +31,15 @@ class Quoted:
 
     @property
     def amount(self) -> Money:
-        """What is asked for."""
+        """The quoted price."""
         return Money(self.fen)
 
     def canonical(self) -> bytes:
-        """What is sealed and hashed."""
+        """Return the canonical bytes that are encrypted and hashed."""
         value: dict[str, Any] = asdict(self)
         return canonical.dump(value)
 
     def receipt(self) -> str:
-        """Eight groups of four signs: the first 160 bits of the SHA-256 of the canonical form."""
+        """Return the receipt: the first 160 bits of the content's SHA-256, as eight base32 groups of four."""
         bits = int.from_bytes(sha256(self.canonical()).digest()) >> (256 - _BITS)
         return base32.grouped(base32.written(bits, _BITS // 5), 4)

@@ -1,4 +1,4 @@
-"""X3, X6: too few quotations, or too dear: less content or more money, by council, officer and notice (E6)."""
+"""The command to change scope or add money when quotations are too few or too expensive (X3, X6)."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ from micro_projects.web.access import permit
 
 
 def rescope(by: Actor, project: Project, amount: Money, scope: bool, reason: str, now: datetime) -> Variation:
-    """Propose it once quotations were opened and nobody is awarded; it goes the way of a variation."""
+    """Propose and return a pre-contract variation of scope or budget; it always needs the council.
+
+    Allowed only while no invitation is awaiting its opening and no award is in force.
+    """
     permit(by, "project.rescope", project.place_id, project.path)
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)

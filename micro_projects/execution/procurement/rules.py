@@ -1,6 +1,6 @@
-"""Who among bidders, and among those who decide or supervise, belongs together (X3). Pure.
+"""Pure detection of related bidders and of conflicts of interest with staff and supervisors (X3).
 
-Names, telephones and addresses come as marks, keyed hashes (`community.people.alike`): compared, never read.
+Names, phone numbers and addresses are compared as keyed hashes ("marks", see `community.people.alike`).
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
 Mark = tuple[str, bytes]
-"""``name``, ``phone`` or ``address``, and its hash."""
+"""A kind (`name`, `phone` or `address`) and its keyed hash."""
 
 WHYS = {
     "address": N_("地址相同"),
@@ -23,9 +23,9 @@ WHYS = {
     "declared": N_("申报过在这家单位任职或与它往来"),
     "kin": N_("亲属在这家单位"),
 }
-"""How two belong together."""
+"""Labels for the kinds of relationship."""
 PAPERS = {"drawing": N_("图纸"), "bill": N_("工程量清单"), "other": N_("其他材料")}
-"""What may go with an invitation, for firms to quote by."""
+"""Labels for the kinds of document attached to an invitation."""
 OVERSEERS = {
     "officer": N_("街道专员"),
     "worker": N_("社区工作者"),
@@ -34,12 +34,12 @@ OVERSEERS = {
     "supervisor": N_("居民监督员"),
     "council_member": N_("议事会成员"),
 }
-"""Who decides, checks or pays, and is compared with every bidder."""
+"""Labels for the roles whose holders are compared with every bidder."""
 
 
 @dataclass(frozen=True, slots=True)
 class Bidder:
-    """A firm that quoted: who speaks for it, and the marks it had in the last year."""
+    """A bidder's representative, credit code and the hashes of its details in the past year."""
 
     id: int
     person_id: int
@@ -49,19 +49,19 @@ class Bidder:
 
 @dataclass(frozen=True, slots=True)
 class Overseer:
-    """Somebody who decides or supervises, with what they declared in the council's register."""
+    """A person who decides or supervises, with the interests they declared in the council's register."""
 
     person_id: int
     role: str
     marks: frozenset[Mark] = frozenset()
     credit_codes: frozenset[str] = frozenset()
     kin: Mapping[int, frozenset[Mark]] | None = None
-    """Relatives who stand on the roll, with their marks."""
+    """The hashes of relatives on the roll, keyed by person id."""
 
 
 @dataclass(frozen=True, slots=True)
 class Tie:
-    """A firm belongs together with another (`other`), or with somebody who decides or supervises (`person`)."""
+    """A relationship between a bidder (`firm`) and another bidder (`other`) or an overseer (`person`)."""
 
     firm: int
     why: str
@@ -71,7 +71,7 @@ class Tie:
 
 
 def links(bidders: Sequence[Bidder]) -> list[Tie]:
-    """Bidders that share a person, an address, a telephone, an owner or a large holder; each pair once a reason."""
+    """Return a `Tie` for each pair of bidders and each kind of detail they share (name, phone, address)."""
     found = []
     for a, b in combinations(sorted(bidders, key=lambda one: one.id), 2):
         found += [Tie(a.id, why, other=b.id) for why in _shared(a.marks, b.marks)]
@@ -79,7 +79,7 @@ def links(bidders: Sequence[Bidder]) -> list[Tie]:
 
 
 def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
-    """Bidders tied to somebody who decides or supervises."""
+    """Return a `Tie` for each conflict of interest between a bidder and a person who decides or supervises."""
     return [
         Tie(bidder.id, why, person=one.person_id, role=one.role)
         for bidder in sorted(bidders, key=lambda one: one.id)
@@ -92,7 +92,7 @@ def _whys(bidder: Bidder, one: Overseer) -> list[str]:
     whys = ["person"] if one.person_id == bidder.person_id else _shared(bidder.marks, one.marks)
     if bidder.credit_code in one.credit_codes:
         whys.append("declared")
-    # a relative's telephone or address is the member's own household: only the person or the name counts
+    # A relative's phone and address are the member's own household's, so only the person or name is compared.
     names = {mark for mark in bidder.marks if mark[0] == "name"}
     if any(kin == bidder.person_id or names & marks for kin, marks in (one.kin or {}).items()):
         whys.append("kin")
@@ -105,7 +105,7 @@ def _shared(a: frozenset[Mark], b: frozenset[Mark]) -> list[str]:
 
 
 def independent(bidders: Sequence[int], found: Sequence[Tie]) -> int:
-    """How many quotations there are when those that belong together count as one."""
+    """Return the number of independent bidders, counting each group of related bidders once."""
     group = {bidder: bidder for bidder in bidders}
     for tie in found:
         if tie.other is not None and tie.firm in group and tie.other in group:
@@ -119,13 +119,13 @@ VOID = {
     "procedure": N_("异议成立：程序不合规定"),
     "rescoped": N_("要做的内容改变了"),
 }
-"""Why nothing can be awarded by an invitation; the next one counts as the first."""
+"""Labels for why an invitation is void; the next invitation then counts as a first attempt."""
 
 
 FIRM_SUSPENDED = "suspended"
-"""Why an award fell, when no objection or replacement took it: its firm was suspended before it signed."""
+"""The cancellation reason of an award whose contractor was suspended before signing."""
 
 
 def doubt(amount: Money, money: Money) -> str:
-    """``above`` or ``far_below`` when a sum lies so far from what the project has that a digit may be wrong."""
+    """Return `above` if `amount` exceeds the budget, `far_below` if it is under half, otherwise an empty string."""
     return "above" if amount > money else "far_below" if amount * 2 < money else ""

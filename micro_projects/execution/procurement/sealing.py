@@ -1,4 +1,4 @@
-"""A quotation sealed to its invitation's key: all are equally long, whatever they say. Pure."""
+"""Pure encryption of quotations to an invitation's key, padded so that their length reveals nothing."""
 
 from __future__ import annotations
 
@@ -9,22 +9,22 @@ from micro_projects.execution.procurement.receipt import Quoted
 from micro_projects.kernel import canonical, sealing
 
 SIZE = 4_608
-"""Every sealed quotation is as long as any other: a thousand characters of four bytes, and the rest."""
+"""The padded size in bytes: room for 1,000 four-byte characters and the other fields."""
 MOST_TEXT = 1_000
 
 
 def salt() -> str:
-    """128 random bits: without them few amounts would have to be tried to find one."""
+    """Return a random 128-bit salt in hex, so that a price cannot be guessed from its receipt."""
     return secrets.token_hex(16)
 
 
 def seal(public_key: bytes, quoted: Quoted) -> bytes:
-    """Sealed to an invitation's key."""
+    """Encrypt a quotation to an invitation's public key, padded to `SIZE`."""
     return sealing.seal(public_key, quoted.canonical(), SIZE)
 
 
 def unseal(key: sealing.PrivateKey, sealed: bytes, receipt: str) -> Quoted | None:
-    """What was sealed; None when it cannot be read, or is not what the receipt was given for."""
+    """Decrypt a quotation; return None if it is unreadable or does not match `receipt`."""
     try:
         value: Any = canonical.load(sealing.unseal(key, sealed))
         quoted = Quoted(**value)

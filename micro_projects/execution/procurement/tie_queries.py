@@ -1,6 +1,6 @@
-"""What is compared for each bidder, and for everybody who decides or supervises (X3).
+"""Queries that detect conflicts of interest between contractors and those who decide or supervise (X3).
 
-A member's relatives, and who holds a firm, are compared here and leave this file as hashes only.
+Details of relatives and shareholders leave this module only as hashes.
 """
 
 from __future__ import annotations
@@ -32,13 +32,13 @@ from micro_projects.proposals.proposal.author_queries import select_authors
 from micro_projects.web.formatting import ZONE
 
 OFFICES = ("officer", "worker", "finance")
-"""Those whose holders are compared with firms."""
+"""Staff roles whose holders are compared with contractors."""
 REMEMBERED = timedelta(days=366)
-"""An address or an owner that a firm gave up still counts for a year."""
+"""How long a contractor's former address, phone or owner is still compared."""
 
 
 def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
-    """Firms with every mark they had in the last year: one statement."""
+    """Return a `Bidder` for each contractor, with the hashes of its details in the past year."""
     marks: dict[int, set[tuple[str, bytes]]] = defaultdict(set)
     query = select(FirmMark.contractor_id, FirmMark.kind, FirmMark.mark).where(
         FirmMark.contractor_id.in_([firm.id for firm in firms]),
@@ -50,7 +50,10 @@ def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
 
 
 def overseers(project: Project, now: datetime) -> list[Overseer]:
-    """Officers, workers and finance there or named for later, the authors, supervisors drawn, members in office."""
+    """Return everyone who decides on or supervises a project, with their hashes and declared interests.
+
+    Covers current and future officers, workers and finance staff, authors, supervisors and council members.
+    """
     today = now.astimezone(ZONE).date()
     roles = [
         (row[0], row[1])
@@ -97,12 +100,15 @@ def _offices(paths: Sequence[str], today: date) -> Select[str, int]:
 
 
 def with_overseers(project: Project, firm: Contractor, now: datetime) -> list[Tie]:
-    """What ties one firm, as it is now, to those who decide, check or pay in a project."""
+    """Return a contractor's current conflicts of interest with the people who oversee a project."""
     return ties(bidders([firm], now), overseers(project, now))
 
 
 def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set[int]:
-    """Who is tied to the firm that asks: to one that mends as it is now, to a replaced one as was found."""
+    """Return the ids of people with a conflict of interest with a request's repairing or replaced payee.
+
+    A repairing company is compared now; for a replaced contractor the stored results are used.
+    """
     if request.mending_id is None:
         return tied_to_payee(request.id)
     firm = award_queries.contractor(request.invoice_issuer)
@@ -110,9 +116,9 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
 
 
 def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -> set[int]:
-    """Of these requests for mendings, those that a worker or finance there is `barred_from`: three statements.
+    """Return the given repair payment requests from which a conflict of interest bars this staff member.
 
-    Only who stands in a council's register of interests is compared request by request.
+    Runs three queries, plus more per request only for people in a council's register of interests.
     """
     declared = exists().where(Interest.place_id == SubjectRow.place_id, Interest.person_id == person_id)
     query = (
@@ -133,7 +139,10 @@ def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -
 
 
 def found_tied(person_id: int) -> ColumnElement[bool]:
-    """That somebody speaks for the `Contractor` of a row, or was found tied to it where it won."""
+    """Return a SQL condition that a person represents the row's `Contractor` or has a stored conflict with it.
+
+    Only conflicts from invitations that it won count.
+    """
     won = exists().where(
         Quotation.contractor_id == Contractor.id,
         Award.quotation_id == Quotation.id,
@@ -145,7 +154,7 @@ def found_tied(person_id: int) -> ColumnElement[bool]:
 
 
 def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
-    """Whether somebody was `found_tied` to a firm, or is tied to it as it is now: three statements."""
+    """Return whether a person has a stored or current conflict of interest with a contractor (three queries)."""
     return _tied_to_any(person_id, Contractor.id == firm_id, now)
 
 
@@ -158,7 +167,7 @@ def _tied_to_any(person_id: int, firms: ColumnElement[bool], now: datetime) -> b
 
 
 def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:
-    """What ties somebody to any firm as it is now: found by their own marks, however many firms there are."""
+    """Return a person's current conflicts of interest with any contractor, looked up by the person's hashes."""
     own = Overseer(person_id, role, alike.marks_of([person_id])[person_id])
     firms = db.session.scalars(*_alike(person_id, [mark for _kind, mark in own.marks])).all()
     return ties(bidders(firms, now), [own]) if firms else []
@@ -172,7 +181,7 @@ def _alike(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
 
 
 def tied_firms(person_id: int, now: datetime) -> set[int]:
-    """Every firm of which `is_tied` holds."""
+    """Return the ids of all contractors with which a person has a stored or current conflict of interest."""
     won = exists().where(
         Quotation.procurement_id == BidderTie.procurement_id,
         Quotation.contractor_id == BidderTie.contractor_id,
@@ -183,25 +192,27 @@ def tied_firms(person_id: int, now: datetime) -> set[int]:
 
 
 def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
-    """Refuse who is tied to a firm: they vouch neither for its account nor for money that it paid back."""
+    """Raise `Refused` (403) if a person has a conflict of interest with the contractor; None passes."""
     require(firm_id is None or not is_tied(person_id, firm_id, now), refusals.TIED_TO_FIRM)
 
 
 def require_untied_from_payees(person_id: int, request_ids: Collection[int | None], now: datetime) -> None:
-    """Refuse who is tied to a firm that one of these payments is for: they do not say whether the bank paid it."""
+    """Raise `Refused` (403) if a person has a conflict of interest with the payee of any of these requests."""
     if ids := [one for one in request_ids if one is not None]:
         payees = select(PaymentRequest.invoice_issuer).where(PaymentRequest.id.in_(ids))
         require(not _tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM)
 
 
 def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection[int] = ()) -> bool:
-    """Whether a place has finance, and each of them is tied to a firm or stands `aside` otherwise."""
+    """Return whether an area has finance staff and all of them have a conflict with the contractor or are in
+    `aside`.
+    """
     office = {one.person_id for one in people.holders(path, now, ("finance",))}
     return bool(office) and all(one in aside or is_tied(one, firm_id, now) for one in office)
 
 
 def tied_to_winner(project_id: int, person_ids: Collection[int], now: datetime) -> set[int]:
-    """Those of them who are tied to the firm that has a project's award, as it is now."""
+    """Return those of `person_ids` who now have a conflict of interest with the project's awarded contractor."""
     award = award_queries.award(project_id) if person_ids else None
     if award is None:
         return set()

@@ -1,4 +1,4 @@
-"""X3: invitations, sealed quotations, their opening, the award."""
+"""Views for invitations, sealed quotations, their opening and the award (X3)."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/projects/<code>/procurement")
 @allow("project.read")
 def procurement(code: str) -> Any:
-    """The invitation, and once opened every quotation beside the others."""
+    """Show a project's invitation to quote and, once opened, the comparison of quotations."""
     by = get_actor_or_none()
     whole = page_queries.load_project_page(code, by.id if by else 0)
     project, invitation = whole.project, whole.procurement
@@ -78,7 +78,7 @@ def procurement(code: str) -> Any:
 @bp.route("/projects/<code>/procure", methods=["GET", "POST"])
 @allow("project.procure")
 def procure(code: str) -> Any:
-    """Invite quotations."""
+    """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
     pack, form = pack_of(project), _invitation(project)
     amount, single = procurement_actions.money(project), procurement_actions.method(project) == "single"
@@ -105,7 +105,7 @@ def procure(code: str) -> Any:
 
 
 def _invitation(project: Project) -> Invite:
-    """Begins with what firms were asked before, else with what the residents resolved."""
+    """Return the invitation form, prefilled from the previous invitation or else the approved proposal."""
     before, pack = award_queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
     text = or_blank(before.text_told if before else redact_version(resolved).wish if resolved else "")
@@ -117,7 +117,7 @@ def _invitation(project: Project) -> Invite:
 
 
 def _papers(project: Project, form: Invite, at: datetime) -> dict[str, int]:
-    """What was attached, kept within the act: everybody may have it."""
+    """Attach the invitation's uploads to the project as public files; return their ids by document kind."""
     kept = {}
     for what, prepared in form.papers().items():
         file = attach_project_file(
@@ -131,7 +131,7 @@ def _papers(project: Project, form: Invite, at: datetime) -> dict[str, int]:
 @bp.route("/projects/<code>/reinvite", methods=["GET", "POST"])
 @allow("project.reinvite")
 def reinvite(code: str) -> Any:
-    """Invite once more."""
+    """Show and handle the form for a further invitation to quote."""
     project = queries.project(code)
     form = _invitation(project)
     before = award_queries.procurement(project.id)
@@ -157,9 +157,9 @@ def reinvite(code: str) -> Any:
 @bp.route("/projects/<code>/quote", methods=["GET", "POST"])
 @allow("project.quote")
 def quote(code: str) -> Any:
-    """A sealed quotation: typed, looked through, sealed, and shown for the last time with its receipt.
+    """Handle a sealed quotation in three pages: the form, a preview, and the receipt after sealing.
 
-    Nothing of it is kept: the pages carry it from one press to the next, and no answer to a POST is stored.
+    The plaintext is never stored: the pages carry it between steps and POST responses are not saved.
     """
     project, form, by = queries.project(code), Quote(), get_actor()
     require(may(by, "project.quote", project.place_id, project.path), NOT_ALLOWED)
@@ -211,7 +211,7 @@ def _which(invitation: Procurement | None) -> int:
 
 
 def _look_through(known: dict[str, Any], amount: Money, own: Quotation | None) -> str:
-    """Everything that was typed, before nobody can read it any more."""
+    """Render the preview of a quotation for the bidder to check before it is sealed."""
     project = known["project"]
     money = procurement_actions.money(project)
     before = procurement_queries.of_person(known["invitation"].id, get_actor().id)
@@ -231,7 +231,7 @@ def _look_through(known: dict[str, Any], amount: Money, own: Quotation | None) -
 @bp.post("/projects/<code>/quote/withdraw")
 @allow("project.quote")
 def withdraw_quotation(code: str) -> Any:
-    """A firm takes its own back."""
+    """Withdraw the bidder's sealed quotation and redirect to the quotation form."""
     project = queries.project(code)
     with begin_write() as at:
         procurement_actions.withdraw_quotation(get_actor(), project, at)
@@ -241,7 +241,7 @@ def withdraw_quotation(code: str) -> Any:
 @bp.post("/projects/<code>/procurement/open")
 @allow("project.open_quotations")
 def open_quotations(code: str) -> Any:
-    """All at once."""
+    """Open all of the project's quotations and redirect to the procurement page."""
     project = queries.project(code)
     with begin_write() as at:
         procurement_opening_actions.open_quotations(get_actor(), project, at)
@@ -251,7 +251,7 @@ def open_quotations(code: str) -> Any:
 @bp.route("/projects/<code>/award", methods=["GET", "POST"])
 @allow("project.award")
 def award(code: str) -> Any:
-    """Choose one of the opened quotations."""
+    """Show and handle the officer's form for choosing the winning quotation."""
     project, form = queries.project(code), AwardForm()
     invitation = award_queries.procurement(project.id)
     opened = invitation is not None and invitation.opened_at is not None
@@ -275,7 +275,7 @@ def award(code: str) -> Any:
 @bp.route("/projects/<code>/rescope", methods=["GET", "POST"])
 @allow("project.rescope")
 def rescope(code: str) -> Any:
-    """Less content, or more money, because nobody can do it for what was approved."""
+    """Show and handle the form for proposing a changed scope or more money before the contract."""
     project, form = queries.project(code), Rescope()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     return handle_project_form(
@@ -295,7 +295,7 @@ def rescope(code: str) -> Any:
 
 
 def choices(quoted: Sequence[tuple[Quotation, Contractor]]) -> list[SelectChoice]:
-    """The opened quotations, to choose one."""
+    """Return form choices for the opened quotations, labelled with bidder, price and duration."""
     return [
         SelectChoice(
             firm.id,

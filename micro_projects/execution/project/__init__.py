@@ -1,1 +1,5 @@
-"""The project itself: its tables, steps, rules, and who stands where in it."""
+"""The project itself: its model, state machines, tasks, parties and shared queries.
+
+The other subpackages of `execution` build on this one. Start with `machine.py` for the life cycle, then
+`waiting.py` for tasks and deadlines.
+"""

@@ -1,4 +1,4 @@
-"""A project's own first steps: born and funded, started (X1, X5)."""
+"""Commands to create and fund a project (X1) and to start its work (X5)."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ STARTED = N_("项目%(code)s“%(title)s”已开工。")
 
 
 def pack_of(project: Project) -> Pack:
-    """The rule pack of a project's cycle."""
+    """Return the rules of the project's cycle."""
     assert project.cycle_id is not None
     return cycles.by_id(project.cycle_id).pack
 
@@ -36,7 +36,7 @@ def pack_of(project: Project) -> Pack:
 def bear(
     proposal: Proposal, cost: Money, location: str, by: Actor, now: datetime, *, urgent: bool = False
 ) -> Project:
-    """P14, X1: an approved proposal becomes a project, and its money is committed."""
+    """Create and return the project for an approved proposal and commit its `cost` in the ledger (P14, X1)."""
     subject = journal.new_subject(
         "project", proposal.code, proposal.place_id, proposal.path, proposal.cycle_id
     )
@@ -70,7 +70,7 @@ def bear(
 
 
 def start(by: Actor, project: Project, now: datetime) -> None:
-    """X5: work begins; every milestone's date starts to count."""
+    """Mark a contracted project's work as started and publish that (X5)."""
     permit(by, "project.start", project.place_id, project.path)
     apply_transition(project, MACHINE, "start", by=by, at=now)
     waiting.complete_task(project, "start", now)

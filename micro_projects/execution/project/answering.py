@@ -1,4 +1,4 @@
-"""How every act's page answers: shown, filled in again with what was typed, or done and back to the project."""
+"""Shared helpers for project form views: access checks, form handling and uploads."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ _OF_ITS_SUPERVISORS = {"inspect", "cosign"}
 
 
 def require_theirs(project: Project, name: str) -> None:
-    """An act's page is for those who may do it in this very project: not for another firm, nor another's supervisor."""
+    """Raise `Refused` unless the current user has permission `name` in this project.
+
+    Contractor and supervisor pages also require being this project's contractor or supervisor.
+    """
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     act = name.removeprefix("project.")
     if act in _OF_ITS_FIRM:
@@ -53,9 +56,10 @@ def handle_project_form(
     back: str = "",
     **context: Any,
 ) -> Any:
-    """GET shows the form, POST does the act and goes back (303).
+    """Render a project form, or on a valid POST run `do` in a write transaction and redirect (303).
 
-    `step` is the machine's step the act takes, `states` those it needs: out of turn, the page says so at once.
+    `name` is the required permission. Raises `Refused` at once unless the project can take transition `step` and is
+    in one of `states`, where given. The redirect goes to `back`, by default the project page.
     """
     code = project.code
     require_theirs(project, name)
@@ -81,7 +85,10 @@ def as_shown(
     there: Callable[[], Reversal | Termination | Variation | None],
     do: Callable[[datetime], Any],
 ) -> Callable[[datetime], Any]:
-    """`do` for the one that the page shows, and no later one. Where none is `there`, the act itself says so."""
+    """Wrap `do` with an optimistic lock so that it acts only on the record `shown` on the page.
+
+    `there` loads the current record. If there is none, `do` runs and reports the error itself.
+    """
     record_version(shown.id if shown else 0)
 
     def guarded(at: datetime) -> Any:
@@ -95,7 +102,7 @@ def as_shown(
 def attach_project_file(
     project: Project, prepared: Prepared | None, alt: str, now: datetime, *, public: bool = True
 ) -> int | None:
-    """Bind an uploaded photo or document to the project, inside the act; its id."""
+    """Attach an upload to the project in the current transaction; return its file id, or None without an upload."""
     if prepared is None:
         return None
     return file_actions.attach_file(

@@ -1,4 +1,4 @@
-"""What other packages ask of projects: each one statement."""
+"""Queries about projects that back hook implementations: interests, council business and unfinished work."""
 
 from __future__ import annotations
 
@@ -43,17 +43,20 @@ from micro_projects.voting.rounds.models import RoundProject
 
 
 def interested(project_id: int) -> set[int]:
-    """Its authors, who speaks for an awarded or mending firm, who was found tied to an awarded one: one statement."""
+    """Return the ids of people with an interest in a project.
+
+    These are its authors, its contractors' representatives and anyone with a stored conflict with the winner.
+    """
     return set(db.session.scalars(*_interested(project_id, households=False)))
 
 
 def list_recused_people(project_id: int) -> set[int]:
-    """They, and who lives with an author: one statement."""
+    """Return the ids of people recused from a project: those with an interest and the authors' households."""
     return set(db.session.scalars(*_interested(project_id, households=True)))
 
 
 def proposers(project: Project) -> set[int]:
-    """Its authors and who lives with one: no firm that they speak for is given it. One statement."""
+    """Return the ids of a project's authors and their households, whose companies may not be awarded it."""
     authors = select_authors(project.proposal_id)
     return set(db.session.scalars(union(authors, select_households(authors))))
 
@@ -91,7 +94,9 @@ def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
 
 
 def has_interest(person_id: int) -> ColumnElement[bool]:
-    """Whether somebody is an author of the project of a row, lives with one, or was found tied to its firm."""
+    """Return a SQL condition on `Project`: the person is an author, lives with one or has a conflict with its
+    contractor.
+    """
     return or_(Project.proposal_id.in_(select_written(person_id)), _tied(BidderTie.person_id == person_id))
 
 
@@ -108,7 +113,7 @@ def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
 
 
 def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """That somebody, or one of their household, is `interested` in the project of a column (call ``has_interest``)."""
+    """Return a SQL condition that a person or their household has an interest in the project `project_id`."""
     reader = get_alias(Person, "reader")
     they = select(reader.id).where(reader.id == person_id)
     home = select_households(they).union(they)
@@ -127,7 +132,7 @@ def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> Col
 
 
 def firms(project_id: int) -> set[str]:
-    """The credit codes of every firm that was awarded a project, or signed its contract."""
+    """Return the credit codes of the companies that hold a project's award or have signed one of its contracts."""
     awarded = (
         select(Contractor.credit_code)
         .join(Award, Award.contractor_id == Contractor.id)
@@ -142,7 +147,7 @@ def firms(project_id: int) -> set[str]:
 
 
 def owns_file(by: Actor, file: File) -> bool | None:
-    """Whether somebody speaks now for the firm whose invoice or evidence a file is; None of any other."""
+    """Return whether `by` represents the contractor whose invoice or evidence this file is; None for other files."""
     invoice = (
         select(Contractor.person_id)
         .join(PaymentRequest, PaymentRequest.invoice_issuer == Contractor.credit_code)
@@ -160,13 +165,13 @@ def owns_file(by: Actor, file: File) -> bool | None:
 
 
 def location(proposal_id: int, version: int) -> str:
-    """Where a proposal's version in force says it is."""
+    """Return the location given in a version of a proposal, or an empty string."""
     found_ = db.session.get(ProposalVersion, (proposal_id, version))
     return found_.location if found_ else ""
 
 
 def resolved_cost(proposal_id: int) -> Money | None:
-    """What the newest ballot said a proposal costs: what was resolved."""
+    """Return a proposal's cost as listed in its latest voting round, or None if it was in none."""
     query = (
         select(RoundProject.cost)
         .where(RoundProject.proposal_id == proposal_id)
@@ -176,7 +181,7 @@ def resolved_cost(proposal_id: int) -> Money | None:
 
 
 def of_proposal(proposal_id: int) -> Project | None:
-    """The project a proposal became."""
+    """Return the project created from a proposal, or None."""
     return db.session.scalars(*_of_proposal(proposal_id)).first()
 
 
@@ -186,7 +191,7 @@ def _of_proposal(proposal_id: int) -> Select[Project]:
 
 
 def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]:
-    """Variations of a place that wait for the council."""
+    """Return (project, variation) for a community's variations that await the council."""
     return [(row[0], row[1]) for row in db.session.execute(*_variations_for_council(place_id))]
 
 
@@ -203,16 +208,16 @@ def _variations_for_council(place_id: int) -> Executable:
 
 
 def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
-    """By how much the variation that waits for the council changes each project's contract."""
+    """Return the amount of the variation awaiting the council in each given project, keyed by project id."""
     query = select(Variation.project_id, Variation.amount).where(
         Variation.project_id.in_(ids), Variation.state == "proposed", Variation.council
     )
-    # the first that was proposed
+    # Descending order makes the earliest variation win in the dict.
     return {row[0]: row[1] for row in db.session.execute(query.order_by(Variation.id.desc()))}
 
 
 def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Project, Termination]]:
-    """Terminations of a place that wait for the council: the firm said its side, or its time is over."""
+    """Return (project, termination) for proposals ready for the council: the contractor responded or time ran out."""
     return [(row[0], row[1]) for row in db.session.execute(*_terminations_for_council(place_id, now))]
 
 
@@ -239,13 +244,15 @@ def _terminations_for_council(place_id: int, now: datetime) -> Executable:
 
 
 def is_unfinished(cycle_id: int) -> bool:
-    """Whether a project of a cycle is not final, or a firm has time to pay back its advance or to ask for its money."""
+    """Return whether a cycle has an unfinished project, an open payment or a contractor's pending claim or
+    repayment.
+    """
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """The same as a condition, for the clock."""
-    # whoever let its time go by still owes it, or can still ask: that stays open by itself
+    """Return `is_unfinished` as a SQL condition on a cycle id, for the scheduler."""
+    # Overdue claims and repayments stay open but no longer hold up the cycle.
     overdue = exists().where(
         Wait.project_id == Project.id, Wait.what == "reclaim", Wait.overdue_at.is_not(None)
     )

@@ -1,4 +1,4 @@
-"""Who does a project's work: firms, their quotations, the award."""
+"""Queries for contractors, invitations, quotations and awards."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 def contractor_of(person_id: int) -> Contractor | None:
-    """The firm a person speaks for."""
+    """Return the contractor that a person represents, or None."""
     return db.session.scalar(*_select_contractor_of(person_id))
 
 
@@ -25,7 +25,7 @@ def _select_contractor_of(person_id: int) -> Select[Contractor]:
 
 
 def contractor(credit_code: str) -> Contractor:
-    """The firm of that code; refused (404) when there is none."""
+    """Return the contractor with this credit code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_contractor(credit_code)), NO_SUCH_FIRM)
 
 
@@ -35,7 +35,7 @@ def _select_contractor(credit_code: str) -> Select[Contractor]:
 
 
 def procurement(project_id: int) -> Procurement | None:
-    """The newest invitation of a project."""
+    """Return a project's latest invitation to quote, or None."""
     return db.session.scalar(*_select_procurement(project_id))
 
 
@@ -46,7 +46,7 @@ def _select_procurement(project_id: int) -> Select[Procurement]:
 
 
 def quotations(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
-    """An invitation's opened quotations with their firms, lowest first; before the opening there is none."""
+    """Return an invitation's quotations with their bidders, lowest first; empty before the opening."""
     return [(row[0], row[1]) for row in db.session.execute(*_select_quotations(procurement_id))]
 
 
@@ -61,7 +61,7 @@ def _select_quotations(procurement_id: int) -> Select[Quotation, Contractor]:
 
 
 def own_quotation(procurement_id: int, contractor_id: int) -> Quotation | None:
-    """What a firm quoted."""
+    """Return a contractor's quotation for an invitation, even a withdrawn one, or None."""
     return db.session.scalar(
         select(Quotation).where(
             Quotation.procurement_id == procurement_id, Quotation.contractor_id == contractor_id
@@ -70,7 +70,7 @@ def own_quotation(procurement_id: int, contractor_id: int) -> Quotation | None:
 
 
 def award(project_id: int) -> Award | None:
-    """The award in force."""
+    """Return the project's current award, or None."""
     return db.session.scalar(*_select_award(project_id))
 
 
@@ -80,7 +80,7 @@ def _select_award(project_id: int) -> Select[Award]:
 
 
 def firm_person(contractor_id: int) -> int:
-    """Who speaks for a firm."""
+    """Return the person id of a contractor's representative."""
     return db.session.scalars(*_select_firm_person(contractor_id)).one()
 
 
@@ -90,6 +90,6 @@ def _select_firm_person(contractor_id: int) -> Select[int]:
 
 
 def was_awarded(procurement_id: int) -> bool:
-    """Whether an invitation led to an award, even one cancelled since."""
+    """Return whether an invitation has led to an award, even one since cancelled."""
     query = select(Award.id).join(Quotation, Quotation.id == Award.quotation_id)
     return db.session.scalar(query.where(Quotation.procurement_id == procurement_id).limit(1)) is not None

@@ -1,4 +1,4 @@
-"""What projects put in the public log without a period: one short way to say it."""
+"""Helpers to publish log entries and notices about a project."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 def disclose(
     project: Project, kind: str, sentence: Sentence, now: datetime, facts: Mapping[str, Any] | None = None
 ) -> LogEntry:
-    """An entry about a project."""
+    """Append an entry of kind `project.<kind>` to the public log and return it."""
     return disclosing.disclose_about(project, f"project.{kind}", sentence, at=now, facts=facts)
 
 
@@ -37,8 +37,10 @@ def post(
     now: datetime,
     corrects: Notice | None = None,
 ) -> Notice:
-    """A notice about a project. `corrects` is the one an objection of fact was upheld against: the new one points
-    back at it and holds the answer, which says what is right.
+    """Post and return a public notice about a project.
+
+    `corrects` is a notice against which a factual objection was upheld; the new one supersedes it and includes the
+    decision's text.
     """
     answer = objections.upheld_answer(corrects.id, project.id) if corrects else None
     return notice_actions.post_notice(
@@ -55,12 +57,12 @@ def post(
 
 
 def as_corrected(notice: Notice, project: Project) -> Notice:
-    """The notice that says the same thing now: the last correction of it, else itself."""
+    """Return the latest correction of a notice, or the notice itself if it has none."""
     return corrections.corrected_by(notice, project.id) or notice
 
 
 def is_of_the_last(notice: Notice, project: Project) -> bool:
-    """Whether a notice is about the project's last award, acceptance or variation on notice, corrected or not."""
+    """Return whether a notice, or its latest correction, is the project's newest notice of its kind."""
     newest = notices.newest(project.id, notice.kind)
     return newest is not None and newest[0].id == as_corrected(notice, project).id
 
@@ -71,7 +73,7 @@ MOVED = {
     "accept_again": N_("项目%(code)s“%(title)s”因异议成立，要重新验收。"),
     "begin_evaluation": N_("项目%(code)s“%(title)s”开始居民评价：抽到的居民来说问题解决了没有。"),
 }
-"""Steps that no other disclosure tells."""
+"""Log messages for transitions that no other entry announces."""
 TOLD_BY = {
     "fund": "money.commit",
     "procure": "project.invite",
@@ -89,11 +91,11 @@ TOLD_BY = {
     "close_with_reservations": "notice.E5",
     "terminate": "project.terminated",
 }
-"""Steps that are disclosed otherwise, and by which kind (``money.terminate`` when money goes back)."""
+"""The log entry kind that announces each other transition (`money.terminate` if money is returned)."""
 
 
 def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
-    """Take a step of the table that nothing else discloses, and disclose it. The caller has permitted it."""
+    """Apply a project transition listed in `MOVED` and publish it. The caller must check permissions."""
     was = project.state
     apply_transition(project, MACHINE, act, by=by, at=at, **facts)
     words = build_message(MOVED[act], code=project.code, title=project.title)
@@ -101,5 +103,5 @@ def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -
 
 
 def on(day: date) -> dict[str, str]:
-    """A date in a sentence."""
+    """Wrap a date as a message argument, so that it is formatted in the reader's language."""
     return {"day": f"{day.isoformat()}T12:00:00+08:00"}

@@ -1,4 +1,4 @@
-"""What an evaluation came to (X10). Who was drawn and asked, and what they said, is kept by `evaluations`."""
+"""The model for evaluation results (X10). Respondents and answers are stored by `supervision.evaluations`."""
 
 from datetime import datetime
 
@@ -11,9 +11,9 @@ from micro_projects.extensions import Base
 
 
 class Evaluation(Base):
-    """One asking (评价): 30 days after use began, and again after a year.
+    """A residents' evaluation (评价), held 30 days after first use and again after a year.
 
-    Figures of fewer people than the rule pack's least are never written here, so that no page can show them.
+    Results from fewer people than the cycle rules' minimum are never stored here, so no page can show them.
     """
 
     __tablename__ = "evaluation"
@@ -45,17 +45,17 @@ class Evaluation(Base):
     reminded_at: Mapped[datetime | None]
     closed_at: Mapped[datetime | None]
     asked: Mapped[int]
-    """How many were drawn and asked."""
+    """The number of residents drawn and invited."""
     answers: Mapped[int | None]
-    """How many of them answered; counted when it closes, as everything below."""
+    """How many of them answered; like the fields below, set when the evaluation closes."""
     yes: Mapped[int | None]
-    """How many of those said that it was solved; None while too few answered."""
+    """How many found the problem solved; None if too few answered."""
     satisfaction: Mapped[int | None]
-    """The sum of their marks from 1 to 5."""
+    """The sum of their ratings, each from 1 to 5."""
     solved: Mapped[bool | None]
-    """Whether their share reaches the rule pack's; None: too few answered to tell."""
+    """Whether the share of `yes` reaches the cycle rules' threshold; None if too few answered."""
     own_answers: Mapped[int | None]
-    """How many answered who were not drawn: counted apart, never mixed in."""
+    """Answers from residents who were not drawn; always counted separately."""
     own_yes: Mapped[int | None]
     own_satisfaction: Mapped[int | None]
 

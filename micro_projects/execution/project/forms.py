@@ -1,4 +1,4 @@
-"""Forms of projects: shape only."""
+"""Forms for contractors, procurement, milestones, variations and acceptance."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def _yes_no(yes: Any, no: Any) -> list[SelectChoice]:
 
 
 class RegisterContractor(Form):
-    """A firm, as everybody will read it."""
+    """A contractor's registration details."""
 
     name = StringField(_l("单位名称"), [required(), at_most(80)])
     credit_code = StringField(
@@ -74,7 +74,7 @@ class RegisterContractor(Form):
     )
 
     def said(self) -> Said:
-        """What the firm says of itself."""
+        """Return the entered registration data, with the credit code normalised and shareholders deduplicated."""
         names = [name.strip() for name in (self.holders.data or "").splitlines()]
         return Said(
             self.name.data,
@@ -102,12 +102,12 @@ class Invite(Form):
     )
 
     def papers(self) -> dict[str, Prepared]:
-        """What was attached, by a key of `PAPERS`."""
+        """Return the uploaded documents, keyed by their kind in `PAPERS`."""
         chosen_ = {name: self[name].prepared for name in PAPERS}
         return {name: one for name, one in chosen_.items() if one is not None}
 
     def when(self) -> datetime:
-        """The instant, in the community's zone."""
+        """Return the entered opening time as a datetime in the local time zone."""
         typed: datetime = self.opens_at.data
         return typed.replace(tzinfo=ZONE)
 
@@ -129,7 +129,7 @@ class Quote(Form):
 
 
 class Rescope(Form):
-    """Before a contract: less content, or more money."""
+    """A proposal to change a project's scope or add money before the contract."""
 
     amount = MoneyField(_l("追加金额"), [Optional()], description=_l("从变更预备金追加；不追加的不填。"))
     scope = BooleanField(_l("要做的内容也改变"), description=_l("已有的报价作废，按新内容重新邀请。"))
@@ -139,7 +139,7 @@ class Rescope(Form):
 
 
 class AwardForm(Form):
-    """Which quotation, and why."""
+    """The choice of the winning quotation and its reason."""
 
     contractor = RadioField(_l("中选单位"), [require_choice()], coerce=int)
     reason = TextAreaField(
@@ -150,7 +150,7 @@ class AwardForm(Form):
 
 
 class Reason(Form):
-    """An act that only needs its reason."""
+    """A form with a single public reason."""
 
     reason = TextAreaField(
         _l("理由"), [required(), at_most(1000), reject_personal_numbers], description=_l("理由会公开。")
@@ -158,7 +158,7 @@ class Reason(Form):
 
 
 class NameSpeaker(Form):
-    """Who is to speak for a firm, and why."""
+    """The login name of a contractor's new representative and the reason for the change."""
 
     account = StringField(
         _l("新经办人的登录名"),
@@ -174,29 +174,29 @@ class NameSpeaker(Form):
 
 
 class Suspend(Form):
-    """Why work stands still, and until when."""
+    """The reason for pausing work and the expected resumption date."""
 
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由会公开。"))
     until_on = DateField(_l("预计恢复日期"), [required()], description=_l("到期没有恢复，会公开为逾期。"))
 
 
 class Confirm(Form):
-    """An act without anything to fill in."""
+    """A confirmation form without fields."""
 
 
 class EvidenceField(UploadField):
-    """A photo or document shown for a milestone; `told` is what the photo itself says of when and where."""
+    """An upload field for milestone evidence; `told` holds the photo's time and position metadata."""
 
     told = exif.NOTHING
 
     def prepares(self, stream: IO[bytes]) -> Prepared:
-        """Keep the photo's time and position, which the stored copies no longer contain."""
+        """Prepare the upload and save its EXIF time and position in `told`, since stored copies omit them."""
         prepared, self.told = prepare_with_exif(stream)
         return prepared
 
 
 class EvidenceForm(Form):
-    """One photo or document more."""
+    """One photo or document to add to a milestone's evidence."""
 
     file = EvidenceField(_l("照片或文件"), [required()])
     alt = StringField(
@@ -210,7 +210,7 @@ class EvidenceForm(Form):
 
 
 class Deliver(Form):
-    """What was done."""
+    """The contractor's description of a completed milestone."""
 
     text = TextAreaField(
         _l("完成情况"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
@@ -218,7 +218,7 @@ class Deliver(Form):
 
 
 class Check(Form):
-    """Looked at: passed or not."""
+    """The result of checking a milestone: passed, or returned with a reason."""
 
     passed = RadioField(
         _l("现场查验结果"),
@@ -236,20 +236,20 @@ class Check(Form):
     )
 
     def validate_untrue(self, field: BooleanField) -> None:
-        """What is called false does not pass."""
+        """Reject a result that passes the milestone while marking its evidence as false."""
         if field.data and self.passed.data == "yes":
             raise ValidationError(_l("材料是假的，请在上面选“不合格，退回”；不是假的，请去掉这个勾。"))
 
 
 class Inspect(Check):
-    """A supervisor's look, with what it looked like."""
+    """A supervisor's milestone inspection, with an optional site photo."""
 
     photo = PhotoField(_l("现场照片"))
     alt = AltField(of="photo")
 
 
 class Vary(Form):
-    """A change of price, time or scope."""
+    """A proposed variation of price, schedule or scope."""
 
     milestone = SelectField(_l("涉及的节点"), [require_choice()], coerce=int)
     direction = RadioField(
@@ -272,18 +272,18 @@ class Vary(Form):
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=_l("理由会公开。"))
 
     def validate_direction(self, field: RadioField) -> None:
-        """More or less is by some amount."""
+        """Require an amount when an increase or reduction is selected."""
         if field.data != "same" and self.amount.data is None and not self.amount.process_errors:
             raise ValidationError(_l("选了追加或核减，请在下面填变化金额；金额不变的，请选“不变”。"))
 
     def validate_amount(self, field: MoneyField) -> None:
-        """An amount goes one way or the other."""
+        """Reject an amount unless an increase or reduction is selected."""
         if field.data and self.direction.data == "same":
             raise ValidationError(_l("填了金额，请在上面选追加还是核减。"))
 
 
 class Reverse(Form):
-    """A payment that came back: why."""
+    """The cause and explanation for reversing a payment."""
 
     BY_BANK = SelectChoice("bank", _l("银行退回，钱还是要付给承接单位"))
 
@@ -303,7 +303,7 @@ class Reverse(Form):
 
 
 class RequestAcceptance(Form):
-    """All done: how it was, how it is."""
+    """The contractor's acceptance request, with before and after photos."""
 
     text = TextAreaField(_l("完成情况"), [required(), at_most(1000), reject_personal_numbers])
     before = PhotoField(_l("改造前照片"))
@@ -313,7 +313,7 @@ class RequestAcceptance(Form):
 
 
 class Accept(Form):
-    """The hand-over."""
+    """The handover details entered when confirming acceptance."""
 
     maintainer = StringField(_l("管养单位"), [required(), at_most(80)])
     signed_by = StringField(

@@ -1,4 +1,4 @@
-"""The transition tables of a project and of what belongs to it, X1–X11. Nobody else names a state."""
+"""State machines and labels for projects, milestones, payments, variations and suspensions (X1-X11)."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")
-"""A timely letter may be found when the account is drafted already."""
+"""A timely written objection may turn up after the final account has been drafted."""
 
 MACHINE = Machine(
     "project",
     (
-        # the clock: what an officer ordered as urgent, once its notice is over
+        # The scheduler funds urgent projects once their notice period ends.
         step("approved", "fund", "funded", f"officer district {CLOCK}", "X1"),
         step("funded", "procure", "procuring", "officer", "X3"),
         step("procuring", "contract", "contracted", "officer", "X4"),
@@ -22,10 +22,10 @@ MACHINE = Machine(
         *(step(state, "replace", "procuring", "finance", "X3") for state in ("executing", "suspended")),
         step("executing", "request_acceptance", "acceptance", "contractor", "X8"),
         step("acceptance", "rectify", "rectifying", "supervisor officer", "X8"),
-        # the last failed item was mended and looked at again
+        # The last failed item was rectified and passed reinspection.
         step("rectifying", "rectified", "acceptance", "supervisor", "X8"),
         step("acceptance", "accept", "accepted", "officer", "X8"),
-        # an upheld objection to E3
+        # After an upheld objection to notice E3.
         *(step(s, "return_to_rectify", "rectifying", "officer district panel", "E3") for s in _OBJECTABLE),
         *(step(s, "accept_again", "acceptance", "officer district panel", "E3") for s in _OBJECTABLE),
         step("accepted", "begin_settling", "settling", CLOCK, "E3"),
@@ -36,10 +36,10 @@ MACHINE = Machine(
         *(step(state, "terminate", "terminated", "officer", "X") for state in _STOPPABLE),
     ),
     finals=("closed", "closed_with_reservations", "terminated"),
-    # until items were mended one by one, the whole acceptance was asked for again
+    # Former transition: the entire acceptance was requested again after rectification.
     past=[
         step("rectifying", "request_acceptance", "acceptance", "contractor", "X8"),
-        # until a second office had to agree
+        # Former transition: an officer could replace a contractor without finance.
         step("executing", "replace", "procuring", "officer", "X3"),
     ],
 )
@@ -77,7 +77,7 @@ TONES = {
     "closed_with_reservations": "ended",
     "terminated": "ended",
 }
-"""The sign beside the word, `_parts/status.html`."""
+"""The status indicator shown beside each state's label (`_parts/status.html`)."""
 assert MACHINE.states == set(STATES) == set(TONES)
 
 MILESTONE = Machine(
@@ -127,7 +127,7 @@ PAYMENT_KINDS = {
     "mending": N_("代修费"),
 }
 KEPT = ("retention", "mending")
-"""Kinds that are paid from the retention."""
+"""Payment kinds that are paid from the retention."""
 
 VARIATION = Machine(
     "variation",
@@ -140,7 +140,7 @@ VARIATION = Machine(
         step("moved", "refuse", "refused", "officer", "X6"),
         step("noticed", "take_effect", "effective", CLOCK, "X6"),
         step("noticed", "void", "void", "officer district panel", "E6"),
-        # its project was terminated, or its money cannot be posted any more
+        # The project was terminated, or the amount can no longer be posted.
         *(step(s, "lapse", "lapsed", f"officer {CLOCK}", "X6") for s in ("proposed", "moved", "noticed")),
     ),
     finals=("effective", "lost", "refused", "void", "lapsed"),
@@ -153,7 +153,7 @@ SUSPENSION = Machine(
     ),
     finals=("imposed", "void"),
 )
-"""A firm that is not to quote for some months (X3); the months end by themselves."""
+"""The state machine of a contractor's suspension (X3); an imposed one expires by date."""
 
 VARIATION_STATES = {
     "proposed": N_("已提出"),
@@ -173,4 +173,4 @@ LAPSES = {
     "verified_already": N_("节点已经核实，金额不能再变。"),
     "terminated": N_("项目已经终止。"),
 }
-"""Why a variation lapsed, by the code of what refuses it."""
+"""Labels for why a variation lapsed, keyed by error code."""

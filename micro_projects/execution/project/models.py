@@ -1,4 +1,4 @@
-"""The project, and what it is waiting for."""
+"""Models for projects and their tasks, and triggers that enforce project invariants."""
 
 from datetime import date, datetime
 
@@ -14,7 +14,7 @@ from micro_projects.kernel.money import Money
 
 
 class Project(IsSubject, HasState, Base):
-    """An approved proposal being carried out (项目). Its code is the proposal's."""
+    """An approved proposal being delivered (项目). It has the same code as the proposal."""
 
     __tablename__ = "project"
     __table_args__ = (
@@ -27,10 +27,10 @@ class Project(IsSubject, HasState, Base):
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     title: Mapped[str]
     kind: Mapped[str]
-    """``service``, ``goods``, ``works``."""
+    """`service`, `goods` or `works`."""
     location: Mapped[str]
     approved: Mapped[Money]
-    """What was resolved and approved; never changed."""
+    """The approved amount; it never changes."""
     cap: Mapped[Money]
     """The most a project of its kind may cost, supplements included."""
     born_at: Mapped[datetime]
@@ -40,7 +40,7 @@ class Project(IsSubject, HasState, Base):
 
 
 class Wait(Base):
-    """What a project waits for, on whom, until when: shown to everybody, escalated when overdue."""
+    """A project task with its responsible party and deadline. It is public and is escalated when overdue."""
 
     __tablename__ = "project_wait"
     __table_args__ = (
@@ -62,7 +62,7 @@ class Wait(Base):
     what: Mapped[str]
     """A key of `rules.WAITS`."""
     ref_id: Mapped[int]
-    """The milestone, payment or other part waited for; 0 for the project itself."""
+    """The id of the milestone, payment or other record concerned; 0 for the project itself."""
     title: Mapped[str]
     holder: Mapped[str]
     """A key of `rules.HOLDERS`."""
@@ -70,7 +70,7 @@ class Wait(Base):
     due_at: Mapped[datetime | None]
     met_at: Mapped[datetime | None]
     overdue_at: Mapped[datetime | None]
-    """When it was disclosed as overdue."""
+    """When it was published as overdue."""
 
 
 enforce_transitions("project", MACHINE)
@@ -83,7 +83,7 @@ add_check_trigger(
     sqlite_if="NEW.approved <> OLD.approved OR NEW.cap <> OLD.cap OR NEW.proposal_id <> OLD.proposal_id",
 )
 
-# Invariant 2: no contract before the newest E1, no settlement before the newest E3 let go.
+# Invariant 2: a contract needs the latest E1 notice to have taken effect, and settlement the latest E3.
 for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "settling", "E3")):
     add_check_trigger(
         f"project_{kind.lower()}",
@@ -92,7 +92,7 @@ for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "se
         columns="state",
         sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind),
     )
-# X4: the weights of the contract in force are one whole.
+# X4: the current contract's milestone weights must total 100.
 add_check_trigger(
     "project_weights",
     "project",
@@ -104,7 +104,7 @@ add_check_trigger(
         "WHERE c.project_id = NEW.id AND c.ended_at IS NULL) <> 100"
     ),
 )
-# X5, X8: no acceptance while a milestone of the contract in force is not verified.
+# X5, X8: acceptance requires every milestone of the current contract to be verified.
 add_check_trigger(
     "project_all_verified",
     "project",
@@ -116,7 +116,7 @@ add_check_trigger(
         "WHERE c.project_id = NEW.id AND c.ended_at IS NULL AND m.state <> 'verified')"
     ),
 )
-# X8: accepted is what the officer confirmed and a maintainer took over.
+# X8: the `accepted` state requires the officer's confirmation and a maintainer.
 add_check_trigger(
     "project_handed_over",
     "project",
@@ -128,19 +128,19 @@ add_check_trigger(
         "AND a.number = (SELECT MAX(b.number) FROM acceptance b WHERE b.project_id = NEW.id))"
     ),
 )
-# Invariant 8: contracted + supplements <= resolved + supplements <= cap, whoever writes the posting.
+# Invariant 8: contracted + supplements <= approved + supplements <= cap.
 _ALLOWED = (
     "NEW.act = '{act}' AND NOT EXISTS (SELECT 1 FROM project j WHERE j.id = NEW.subject_id AND {rest} {is_} "
     "(SELECT COALESCE(SUM(p.amount), 0) FROM posting p WHERE p.subject_id = NEW.subject_id AND p.act = NEW.act))"
 )
 for act, rest, is_ in (
-    ("commit", "j.approved - NEW.amount", "="),  # once, and exactly what was resolved
+    ("commit", "j.approved - NEW.amount", "="),  # Committed once, and exactly the approved amount.
     ("supplement", "j.cap - j.approved - NEW.amount", ">="),
 ):
     add_check_trigger(
         f"posting_{act}", "posting", when="INSERT", sqlite_if=_ALLOWED.format(act=act, rest=rest, is_=is_)
     )
-# The urgent reserve pays for what was ordered as urgent, and for nothing that could wait for a vote.
+# The urgent reserve may be committed only to urgent proposals.
 add_check_trigger(
     "posting_urgent",
     "posting",
@@ -151,7 +151,7 @@ add_check_trigger(
         "WHERE j.id = NEW.subject_id AND p.state IN ('urgent', 'ratified', 'not_ratified'))"
     ),
 )
-# Invariant 9: no money to a contractor without a request that three people carried, for exactly that amount.
+# Invariant 9: a payment posting needs a released request for exactly that amount.
 add_check_trigger(
     "posting_ordered",
     "posting",
@@ -163,7 +163,7 @@ add_check_trigger(
         "THEN r.withheld ELSE r.amount - r.withheld END)"
     ),
 )
-# X7: what is taken back is a payment that was reversed, whole, to where it came from.
+# X7: a reversal posting must return a reversed payment in full to the account it came from.
 add_check_trigger(
     "posting_reversed",
     "posting",

@@ -1,4 +1,4 @@
-"""What projects write to people."""
+"""Notification messages about projects."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CONTRACT_READY = N_("项目“%(title)s”的中选公示已结束，可以签�
 DELIVERED = N_("项目“%(title)s”的节点“%(milestone)s”已提交，请在%(at)s前查验。")
 INSPECTED = N_("项目“%(title)s”的节点“%(milestone)s”已查验，请在%(at)s前核实。")
 RETURNED = N_("项目“%(title)s”的节点“%(milestone)s”没有通过，请改好后重新提交。理由：%(reason)s")
-# As older letters were stored: their English stays.
+# Earlier wording, listed so that stored notifications are still translated.
 N_("项目“%(title)s”的节点“%(milestone)s”没有通过，理由：%(reason)s请改好后重新提交。")
 PAYMENT_RETURNED = N_("项目“%(title)s”的请款第%(number)d号被退回，理由：%(reason)s")
 PAYMENT_RELEASED = N_("项目“%(title)s”的请款第%(number)d号已拨付%(amount)s。")
@@ -93,5 +93,5 @@ OVERDUE = N_("项目“%(title)s”有一步已逾期，由%(holder)s办理，�
 
 
 def url(project: Project) -> str:
-    """The project's public page."""
+    """Return the URL path of the project's public page."""
     return f"/projects/{project.code}"

@@ -1,4 +1,4 @@
-"""A step whose time ran out is disclosed with who holds it, and told to whoever may press for it."""
+"""Commands to publish and escalate overdue project tasks, and to adjust deadlines while a task is blocked."""
 
 from __future__ import annotations
 
@@ -52,9 +52,9 @@ ABOVE = {
     "finance": ("officer", "district"),
     "council": ("officer",),
 }
-"""Whom an overdue step is told to."""
+"""Roles notified of an overdue task, by the task's holder."""
 OFFICES = {"council": ("moderator",)}
-"""Who is spoken to where the holder is not one role: whoever convenes the council."""
+"""Roles notified for a holder that is not itself a role."""
 HELD = {
     "contract": "contract_days",
     "settle": "settle_days",
@@ -63,23 +63,26 @@ HELD = {
     "reclaim": "verify_days",
     "terminate_officer": "vary_days",
 }
-"""Steps that others can hold, and the rule pack's days for them once they are free."""
+"""Tasks that others can block, mapped to the cycle rule giving their working days once unblocked."""
 BEHIND = {"contract": "E1", "settle": "E3"}
-"""Those that a letter found late still holds, and behind which notice."""
+"""Tasks that an objection found late can still block, mapped to the notice kind concerned."""
 MOTIONS = {"vary_council": "project.vary", "terminate_council": "project.terminate"}
-"""Steps of the council, and the purpose of the motion that takes each."""
+"""Council tasks, mapped to the purpose of the motion that decides each."""
 HEARINGS = ("hear_firm", "reply_account")
-"""Turns of a firm after which the matter is decided without its word."""
+"""Contractor response tasks; once they expire, the decision is made without the response."""
 AFTER_HEARING = {
     "replace_finance": "vary_days",
     "terminate_council": "appeal_council_days",
     "settle": "settle_days",
 }
-"""Steps that are refused during such a turn, and the rule pack's days for them."""
+"""Tasks that must wait for such a response, mapped to the cycle rule giving their working days."""
 
 
 def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
-    """Once per limit; a supervisor's silence also calls the next in the lot (oversight listens)."""
+    """Publish an overdue task and notify its holder and their superiors, unless its deadline must be extended.
+
+    For a supervisor's task, also emits `supervisor_overdue` so that the next person in the draw is called.
+    """
     permit(by, "project.disclose_overdue", project.place_id, project.path)
     if wait.met_at is not None or wait.due_at is None or wait.due_at > now:
         return
@@ -89,7 +92,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     if wait.what in HEARINGS and _gain_holidays(by, project, wait, now):
         return
     if _move_limit(by, project, wait, now):
-        return  # where the new one has passed too, it is due again at once
+        return  # If the new deadline has also passed, the job is due again at once.
     wait.overdue_at = now
     db.session.flush()
     journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
@@ -102,7 +105,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     )
     waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
     what = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
-    if wait.holder == "contractor" and wait.what != "reclaim":  # paying back needs no role
+    if wait.holder == "contractor" and wait.what != "reclaim":  # Repayment needs no role.
         _ask_for_a_term(project, _holders(project, wait, now), now)
     if wait.holder == "supervisor":
         project_hooks.supervisor_overdue.emit(project.id, wait.what, by, now)
@@ -114,7 +117,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
 
 
 def _ask_for_a_term(project: Project, speakers: set[int], now: datetime) -> None:
-    """A firm whose speaker's term has ended can take no step: they, the officers and the administrator hear it."""
+    """Notify the representative, officers and administrators if a contractor's representative's role has expired."""
     held = people.holders(project.path, now, ("contractor", "officer", "admin"))
     if without := speakers - {h.person_id for h in held if h.role == "contractor"}:
         told = without | {h.person_id for h in held if h.role != "contractor"}
@@ -124,7 +127,7 @@ def _ask_for_a_term(project: Project, speakers: set[int], now: datetime) -> None
 
 
 def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
-    """A firm's time to be heard is counted again before it ends: holidays entered since take none of it."""
+    """Extend a contractor's response deadline for holidays added since it was set; return whether it moved."""
     pack, ending = pack_of(project), wait.what == "hear_firm"
     later = places.due_after(wait.since, pack.answer_days if ending else reply_days(pack.settle_days))
     if later <= now:
@@ -146,7 +149,7 @@ def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bo
 
 
 def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) -> None:
-    """Whoever decides after the firm is not late by the days it gained: their limit is counted again too."""
+    """Extend the deadlines of tasks that follow a contractor's response, whose own deadline moved to `until`."""
     pack = pack_of(project)
     for wait in queries.waits(project.id):
         if wait.what not in AFTER_HEARING or wait.due_at is None or wait.overdue_at is not None:
@@ -161,14 +164,14 @@ def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) 
 
 
 def move_limits(by: Actor, project: Project, now: datetime) -> None:
-    """What holds a step began or ended, or such a step began: each gets the limit that is true now."""
+    """Recompute the deadlines of a project's open tasks, except overdue ones, after a block begins or ends."""
     for wait in queries.waits(project.id):
         if wait.overdue_at is None:
             _move_limit(by, project, wait, now)
 
 
 def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
-    """Who is kept from their step has no limit, then the whole time from when that ends."""
+    """Clear a blocked task's deadline, or restart it once the block ends; return whether the deadline was updated."""
     if wait.what in MOTIONS:
         return _follow_motion(by, project, wait, now)
     if wait.what not in HELD:
@@ -195,17 +198,19 @@ def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
 
 
 def _day_told(project: Project, wait: Wait) -> datetime | None:
-    """Until when money was to be paid, or paid back: no hold brings that day nearer."""
+    """Return the payment or repayment deadline originally announced for a task, or None; it is never shortened."""
     if wait.what == "release_payment":
         return db.session.get_one(PaymentRequest, wait.ref_id).due_at
-    if wait.what == "reclaim" and wait.ref_id:  # of a firm that was replaced
+    if wait.what == "reclaim" and wait.ref_id:  # A replaced contractor's advance.
         return db.session.get_one(AdvanceOwed, wait.ref_id).due_at
     ending = queries.termination(project.id) if wait.what == "reclaim" else None
     return ending.reclaim_due_at if ending else None
 
 
 def _follow_motion(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
-    """What the council had to pass on waits for the sub-district, until the day that was disclosed for it."""
+    """Reassign a council task to the officer if its motion passed to the sub-district; return whether the deadline
+    moved.
+    """
     passed_on = select_with_office(MOTIONS[wait.what], project.id).where(Motion.state_since >= wait.since)
     until = db.session.scalar(passed_on) if wait.holder == "council" else None
     if until is None:
@@ -218,7 +223,7 @@ def _follow_motion(by: Actor, project: Project, wait: Wait, now: datetime) -> bo
 
 
 def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
-    """When objections and a disputed account let go of a step; None while one of them holds it."""
+    """Return when each objection or account dispute stopped blocking a task, or None while one still does."""
     objections = clock_queries.objections_to(project.id, BEHIND[wait.what]) if wait.what in BEHIND else []
     draft = settlement_queries.draft(project.id) if wait.what == "settle" else None
     if any(one.state in OPEN for one in objections) or (draft and draft.state in ("disputed", "insisted")):
@@ -230,9 +235,9 @@ def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
 
 
 def _is_stopped(project: Project, wait: Wait) -> bool:
-    """Frozen money stops each of them, a hold a payment, a payment what waits for it, a proposed end the contract.
+    """Return whether a task is blocked by a freeze, payment hold, open payment or proposed termination.
 
-    An open reversal of an advance keeps finance from recording that advance's repayment.
+    A pending reversal of an advance also blocks recording its repayment.
     """
     assert project.cycle_id is not None
     if freeze_queries.over(project.id, project.cycle_id):
@@ -242,9 +247,10 @@ def _is_stopped(project: Project, wait: Wait) -> bool:
     if wait.what == "reclaim":
         owing = db.session.get(Contract, wait.ref_id) if wait.ref_id else queries.newest_contract(project.id)
         return owing is not None and payment_queries.advance_reversing(owing.id)
-    if wait.what == "terminate_officer":  # no payment is the officer's to finish, held or not
+    # The officer cannot finish any open payment, whether or not it is on hold.
+    if wait.what == "terminate_officer":
         return bool(queries.open_payments(project.id))
-    if wait.what == "settle":  # one that is checked and not held is finance's own to finish
+    if wait.what == "settle":  # Finance can itself finish a verified payment that is not on hold.
         unchecked = any(one.what == "verify_payment" for one in queries.waits(project.id))
         return unchecked or bool(parties.holds(project) and queries.open_payments(project.id))
     ending = queries.termination(project.id) if wait.what == "contract" else None
@@ -252,7 +258,7 @@ def _is_stopped(project: Project, wait: Wait) -> bool:
 
 
 def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
-    """A firm did not ask for its money in time: it is told once more, and the money stays there for it."""
+    """Handle a contractor's missed claim deadline: remind it, publish that and leave the money claimable."""
     due = wait.due_at
     assert due is not None
     again = db.session.get_one(PaymentRequest, wait.ref_id) if wait.what == "request_again" else None
@@ -276,7 +282,7 @@ def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
 
 
 def _left_to_ask(project: Project, contract: Contract, again: PaymentRequest | None, now: datetime) -> Money:
-    """What came back, or all that was not asked for; under a contract that is over no more than is left of it."""
+    """Return what a contractor can still request: the reversed payment `again`, or else its unrequested claim."""
     if again and (again.kind in KEPT or not payment_conditions.is_alone(project, contract)):
         return again.amount
     left = payment_conditions.unasked(project, contract, now)
@@ -285,7 +291,7 @@ def _left_to_ask(project: Project, contract: Contract, again: PaymentRequest | N
 
 def _holders(project: Project, wait: Wait, now: datetime) -> set[int]:
     holder = wait.holder
-    if wait.what == "reclaim" and wait.ref_id:  # of a firm that was replaced
+    if wait.what == "reclaim" and wait.ref_id:  # A replaced contractor's advance.
         return {award_queries.firm_person(db.session.get_one(Contract, wait.ref_id).contractor_id)}
     if wait.what == "mend":
         return {award_queries.firm_person(db.session.get_one(Mending, wait.ref_id).contractor_id)}

@@ -1,4 +1,4 @@
-"""What the public pages of projects show: a fixed number of statements, however long the lists."""
+"""Queries for public project pages; each runs a fixed number of statements however long the lists are."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ from micro_projects.web.formatting import get_place_name
 @renamed(held="balances")
 @dataclass(frozen=True, slots=True)
 class ProjectPage:
-    """A project with the newest of each of its parts: one statement."""
+    """A project with the latest of each related record and its balances, loaded in one query."""
 
     project: Project
     place: Place
@@ -61,55 +61,55 @@ class ProjectPage:
     procurement: Procurement | None
     award: Award | None
     pause: Pause | None
-    """The one that lasts."""
+    """The current pause, if any."""
     balances: dict[str, Money]
-    """What its accounts hold."""
+    """The project's account balances by kind."""
     contributed: Money
-    """What partners and residents paid beside the public's money."""
+    """Contributions received from organisations and residents."""
     owed: Money
-    """What replaced firms still have of advances they did not earn."""
+    """Unearned advances that replaced contractors have yet to repay."""
     supplements: Money
-    """What variations added."""
+    """The total added by variations."""
     frozen: bool
-    """Whether a court or an audit stopped its money."""
+    """Whether its funds are frozen."""
     result: Evaluation | None = None
-    """The newest evaluation that is counted."""
+    """The latest closed evaluation."""
     stands_aside: bool = False
-    """Whether the reader has an interest in it."""
+    """Whether the viewer has a conflict of interest in the project."""
 
     @property
     def held(self) -> dict[str, Money]:
-        """`balances`, as released programs call them."""
+        """Alias of `balances`, for backward compatibility."""
         return self.balances
 
     @property
     def signer(self) -> Contractor | None:
-        """The firm of `contract`; `contractor` is the next one as soon as that is chosen."""
+        """The company that signed `contract`; `contractor` changes as soon as a successor is awarded."""
         return db.session.get(Contractor, self.contract.contractor_id) if self.contract else None
 
     @property
     def place_code(self) -> str:
-        """Its community's."""
+        """The code of the project's community."""
         return self.place.code
 
     @property
     def place_name(self) -> str:
-        """What its community is called in the reader's language."""
+        """The name of the project's community in the viewer's language."""
         return get_place_name(self.place)
 
     @property
     def contracted_now(self) -> Money:
-        """What the contracts bind in all: paid, kept back, still to be paid."""
+        """The total under contract: paid, retained and still payable."""
         return self.balances["contracted"] + self.balances["retention"] + self.balances["paid"]
 
     @property
     def had(self) -> Money:
-        """All that was ever set aside for it: resolved, added by variations, given by others."""
+        """The total ever allocated: approved amount, contributions and supplements."""
         return self.project.approved + self.contributed + self.supplements
 
     @property
     def back(self) -> Money:
-        """What went back to those who gave it: at the contract, at settlement, at termination."""
+        """The total returned to the project's funding sources."""
         return self.had - self.balances["committed"] - self.contracted_now
 
 
@@ -156,9 +156,10 @@ KINDS = ("committed", "contracted", "retention", "paid")
 
 
 def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> ProjectPage:
-    """Everything a project's page needs of single things; refused (404) when there is no such project.
+    """Load a project with its latest related records in one query. Raises `Refused` (404) for an unknown code.
 
-    `brief`: for a page without the words of invitation and award, which are looked up in the log.
+    `reader_id` is the viewer to check for a conflict of interest. `brief` defers the invitation and award texts,
+    which need lookups in the log.
     """
     asked = _whole(code, reader_id, for_reader=bool(reader_id), brief=brief)
     row: Any = require_found(db.session.execute(*asked).first(), NO_PROJECT)
@@ -224,14 +225,14 @@ def _money(value: Any) -> Money:
 
 
 class MilestoneLine(NamedTuple):
-    """A milestone with the newest photo handed in for it."""
+    """A milestone with its latest submitted photo."""
 
     milestone: Milestone
     photo: File | None
 
 
 def milestones(contract_id: int | None) -> Sequence[MilestoneLine]:
-    """A contract's milestones with their newest photo: one statement."""
+    """Return a contract's milestones in order, each with its latest photo; empty if `contract_id` is None."""
     if contract_id is None:
         return []
     return [MilestoneLine(*row) for row in db.session.execute(*_milestones(contract_id))]
@@ -261,14 +262,14 @@ def _milestones(contract_id: int) -> Executable:
 
 @unpacks_until("released_by")
 class PaymentLine(NamedTuple):
-    """A payment request with the names of those who carried it."""
+    """A payment request with its milestone's title and the names of its verifier and releaser."""
 
     request: PaymentRequest
     milestone: str | None
     verified_by: str | None
     released_by: str | None
     release_until: datetime | None = None
-    """Finance's limit, which `payment` reads; none while something holds it."""
+    """Finance's release deadline, loaded only by `payment`; None while the task is blocked."""
 
 
 def _payments(project_id: int) -> Any:
@@ -285,13 +286,13 @@ def _payments(project_id: int) -> Any:
 
 
 def payments(project_id: int, after: int, limit: int) -> Sequence[PaymentLine]:
-    """A project's payment requests after one of them: one statement."""
+    """Return a page of a project's payment requests with numbers above `after`."""
     query = _payments(project_id).where(PaymentRequest.number > after).limit(limit)
     return [PaymentLine(*row) for row in db.session.execute(query)]
 
 
 def open_payments(project_id: int) -> Sequence[PaymentRequest]:
-    """The requests that wait to be checked, paid, or seen to have come back: one statement."""
+    """Return a project's payment requests that await verification, release or a reversal decision."""
     return db.session.scalars(*_open_payments(project_id)).all()
 
 
@@ -305,7 +306,7 @@ def _open_payments(project_id: int) -> Select[PaymentRequest]:
 
 
 def payment(project_id: int, number: int) -> PaymentLine:
-    """One of them; refused (404) when there is none."""
+    """Return a payment request's display row by number. Raises `Refused` (404) if there is none."""
     return PaymentLine(
         *require_found(db.session.execute(*_select_payment(project_id, number)).first(), NO_SUCH_PART)
     )
@@ -323,7 +324,7 @@ def _select_payment(project_id: int, number: int) -> Any:
 
 
 class ListLine(NamedTuple):
-    """A project in a list."""
+    """A row of the project list; `done` is in percent and `late` counts overdue tasks."""
 
     id: int
     code: str
@@ -337,7 +338,7 @@ class ListLine(NamedTuple):
 
 
 def listed(cycle_id: int, now: datetime, after: int, limit: int) -> Sequence[ListLine]:
-    """A cycle's projects in order, with how far each is: one statement."""
+    """Return a page of a cycle's projects with ids above `after`, with progress and overdue task counts."""
     done = (
         select(func.coalesce(func.sum(Milestone.weight), 0))
         .where(Milestone.contract_id == Contract.id, Milestone.state == "verified")
@@ -375,7 +376,7 @@ def listed(cycle_id: int, now: datetime, after: int, limit: int) -> Sequence[Lis
 
 
 def of_contractor(contractor_id: int, after: int, limit: int) -> Sequence[tuple[Project, Contract]]:
-    """What a firm was or is contracted for, newest first."""
+    """Return a page of a contractor's (project, contract) pairs, newest first, with contract ids below `after`."""
     query = (
         select(Project, Contract)
         .join(Contract, Contract.project_id == Project.id)

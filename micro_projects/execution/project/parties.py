@@ -1,4 +1,4 @@
-"""Who stands where in one project: supervisors drawn for it, the firm's person, people with an interest."""
+"""Lookups and checks for the people in a project: supervisors, the contractor and those with an interest."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.kernel.refusal import require, require_found
 
 
 def supervisors(project: Project) -> set[int]:
-    """Persons drawn to supervise a project; oversight answers."""
+    """Return the person ids of the supervisors drawn for a project."""
     if not project_hooks.find_project_supervisors.is_implemented():
         return set()
     drawn: set[int] = project_hooks.find_project_supervisors(project.id)
@@ -25,23 +25,23 @@ def supervisors(project: Project) -> set[int]:
 
 
 def require_supervisor(by: Actor, project: Project) -> None:
-    """Refuse anybody who was not drawn for this very project (invariant 9)."""
+    """Raise `Refused` (403) unless `by` supervises this project and has no conflict of interest (invariant 9)."""
     require(by.id in supervisors(project), refusals.NOT_SUPERVISOR)
     require_no_conflict_of_interest(by, project)
 
 
 def require_no_conflict_of_interest(by: Actor, project: Project) -> None:
-    """Refuse its authors, their households, who speaks for its firm or is tied to it: they do not check or pay."""
+    """Raise `Refused` (403) if `by` is an author, lives with one, or represents or is related to the contractor."""
     require(by.id not in asked_queries.list_recused_people(project.id), refusals.HAS_INTEREST)
 
 
 def firm_of(by: Actor) -> Contractor:
-    """The firm somebody speaks for."""
+    """Return the contractor that `by` represents. Raises `Refused` if they have not registered one."""
     return require_found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
 
 
 def require_contractor(by: Actor, project: Project) -> Contract:
-    """The contract in force, when `by` speaks for its firm; refused for every other firm."""
+    """Return the project's current contract; raise `Refused` unless `by` represents its contractor."""
     firm = firm_of(by)
     contract = queries.contract(project.id)
     require(contract is not None and contract.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
@@ -50,46 +50,46 @@ def require_contractor(by: Actor, project: Project) -> Contract:
 
 
 def require_going_on(project: Project) -> None:
-    """Refuse while a proposal to terminate it is open: what the council carried is not overtaken."""
+    """Raise `Refused` while a proposal to terminate the project or its contract is open."""
     ending = queries.termination(project.id)
     require(ending is None or ending.closed_at is not None, refusals.TERMINATION_OPEN)
 
 
 def is_being_replaced(ending: Termination | None) -> bool:
-    """Whether a project's newest termination is of its contract only, and finance has not decided."""
+    """Return whether `ending` is a contractor replacement that finance has not yet decided."""
     return ending is not None and ending.closed_at is None and ending.contract_id is not None
 
 
 def with_firm(project: Project, person_id: int) -> set[int | None]:
-    """Somebody, and whoever speaks for the firm under contract."""
+    """Return a set of `person_id` and the current contractor's representative, if any, to notify."""
     contract = queries.contract(project.id)
     return {person_id, award_queries.firm_person(contract.contractor_id)} if contract else {person_id}
 
 
 def payee(request: PaymentRequest) -> int:
-    """Who speaks now for the firm that asked: whoever wrote the request may have left."""
+    """Return the person id of the payee's current representative, who may not be the original requester."""
     return award_queries.contractor(request.invoice_issuer).person_id
 
 
 def contract_in_force(project: Project) -> Contract:
-    """The contract in force; refused when there is none."""
+    """Return the project's current contract. Raises `Refused` if there is none."""
     return require_found(queries.contract(project.id), refusals.NOT_RUNNING)
 
 
 def holds(project: Project) -> list[str]:
-    """A supervisor's open holds on payments, in words; oversight answers."""
+    """Return the reasons for supervisors' open holds on the project's payments."""
     return [str(reason) for told in project_hooks.collect_payment_holds.emit(project.id) for reason in told]
 
 
 def open_findings(project: Project) -> list[int]:
-    """Findings not yet closed; oversight answers."""
+    """Return the ids of the project's unresolved findings and defects."""
     return [int(f) for told in project_hooks.collect_open_findings.emit(project.id) for f in told]
 
 
 def hands(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:
-    """Who had a hand in a payment (invariant 9), each under a token kept throughout the project.
+    """Replace the person ids in `who` with pseudonyms that are stable within the project (invariant 9).
 
-    It is a hash under the vault's key: that people differ can be told by anybody, who they are by nobody.
+    They are keyed hashes: anyone can see that the people differ, but not who they are.
     """
     vault = people.vault()
     return {did: vault.index("hand", f"{project.code}:{person}").hex()[:16] for did, person in who.items()}

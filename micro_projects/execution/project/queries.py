@@ -1,4 +1,4 @@
-"""Reading projects and their parts, for acts and pages."""
+"""Basic queries for a project and its contracts, milestones, payments and tasks."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ from micro_projects.kernel.refusal import require_found
 
 OPEN_PAYMENTS = ("requested", "verified")
 VOID_PAYMENTS = ("returned", "reversed")
-"""States of a request that took no money: its invoice is free, and what it asked for may be asked for again."""
+"""States of requests that cost nothing: their invoice and amount can be used again."""
 OPEN_VARIATIONS = ("proposed", "moved", "noticed")
 
 
 def project(code: str) -> Project:
-    """The project of that code; refused (404) when there is none."""
+    """Return the project with this code. Raises `Refused` (404) if there is none."""
     row: Project | None = db.session.scalars(*_project(code)).first()
     return require_found(row, NO_PROJECT)
 
@@ -51,15 +51,15 @@ def _project(code: str) -> Select[Project]:
 
 
 def by_id(project_id: int) -> Project:
-    """The project of a subject's id."""
+    """Return the project with this subject id, which must exist."""
     return db.session.get_one(Project, project_id)
 
 
-# -- X4, X5 -------------------------------------------------------------------------------------------
+# Contracts and milestones (X4, X5)
 
 
 def contract(project_id: int) -> Contract | None:
-    """The contract in force."""
+    """Return the project's current contract, or None."""
     return db.session.scalars(*_contract(project_id)).first()
 
 
@@ -69,7 +69,7 @@ def _contract(project_id: int) -> Select[Contract]:
 
 
 def contracts(project_id: int) -> Sequence[Contract]:
-    """Every contract of a project, oldest first."""
+    """Return all of a project's contracts, oldest first."""
     return db.session.scalars(*_contracts(project_id)).all()
 
 
@@ -79,13 +79,13 @@ def _contracts(project_id: int) -> Select[Contract]:
 
 
 def contract_of(project_id: int, contractor_id: int) -> Contract | None:
-    """The contract a firm signed last for a project, ended or not: it may still be owed something."""
+    """Return a contractor's latest contract for a project, even an ended one, or None."""
     query = select(Contract).where(Contract.project_id == project_id, Contract.contractor_id == contractor_id)
     return db.session.scalar(query.order_by(Contract.id.desc()).limit(1))
 
 
 def milestones(contract_id: int) -> Sequence[Milestone]:
-    """A contract's milestones in order."""
+    """Return a contract's milestones in order."""
     return db.session.scalars(*_select_milestones(contract_id)).all()
 
 
@@ -95,7 +95,7 @@ def _select_milestones(contract_id: int) -> Select[Milestone]:
 
 
 def milestone(project_id: int, number: int) -> Milestone:
-    """A milestone of the contract in force; refused (404) when there is none."""
+    """Return a milestone of the project's current contract by number. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_milestone(project_id, number)), NO_SUCH_PART)
 
 
@@ -109,7 +109,7 @@ def _select_milestone(project_id: int, number: int) -> Select[Milestone]:
 
 
 def milestone_of(contract_id: int, number: int) -> Milestone:
-    """A milestone of a contract, ended or not; refused (404) when there is none."""
+    """Return a milestone of any contract by number. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_milestone_of(contract_id, number)), NO_SUCH_PART)
 
 
@@ -119,7 +119,7 @@ def _select_milestone_of(contract_id: int, number: int) -> Select[Milestone]:
 
 
 def progress(contract_id: int) -> int:
-    """Percent done: Σ weights of verified milestones."""
+    """Return a contract's percentage complete: the total weight of its verified milestones."""
     return int(db.session.scalar(*_select_progress(contract_id)) or 0)
 
 
@@ -131,13 +131,13 @@ def _select_progress(contract_id: int) -> Select[int]:
 
 
 def pause(project_id: int) -> Pause | None:
-    """The suspension that lasts."""
+    """Return the project's current pause, or None."""
     query = select(Pause).where(Pause.project_id == project_id, Pause.resumed_at.is_(None))
     return db.session.scalar(query)
 
 
 def pauses(project_id: int) -> Sequence[Pause]:
-    """Every suspension of a project, the newest first."""
+    """Return all of a project's pauses, newest first."""
     return db.session.scalars(*_select_pauses(project_id)).all()
 
 
@@ -147,11 +147,11 @@ def _select_pauses(project_id: int) -> Select[Pause]:
     return query.order_by(Pause.id.desc())
 
 
-# -- X6, X7 -------------------------------------------------------------------------------------------
+# Variations and payments (X6, X7)
 
 
 def variations(project_id: int) -> Sequence[Variation]:
-    """A project's variations in order."""
+    """Return all of a project's variations in order."""
     return db.session.scalars(*_select_variations(project_id)).all()
 
 
@@ -161,7 +161,7 @@ def _select_variations(project_id: int) -> Select[Variation]:
 
 
 def open_variation(project_id: int) -> Variation | None:
-    """The variation being dealt with."""
+    """Return the project's undecided variation, or None."""
     return db.session.scalars(*_open_variation(project_id)).first()
 
 
@@ -171,7 +171,7 @@ def _open_variation(project_id: int) -> Select[Variation]:
 
 
 def effective(contract_id: int) -> Sequence[Variation]:
-    """A contract's variations in effect, in order."""
+    """Return a contract's variations that have taken effect, in order."""
     return db.session.scalars(*_select_effective(contract_id)).all()
 
 
@@ -182,14 +182,14 @@ def _select_effective(contract_id: int) -> Select[Variation]:
 
 
 def payments(project_id: int) -> Sequence[PaymentRequest]:
-    """A project's payment requests in order."""
+    """Return all of a project's payment requests in order."""
     return db.session.scalars(
         select(PaymentRequest).where(PaymentRequest.project_id == project_id).order_by(PaymentRequest.number)
     ).all()
 
 
 def payment(project_id: int, number: int) -> PaymentRequest:
-    """One payment request; refused (404) when there is none."""
+    """Return a project's payment request by number. Raises `Refused` (404) if there is none."""
     query = select(PaymentRequest).where(
         PaymentRequest.project_id == project_id, PaymentRequest.number == number
     )
@@ -197,7 +197,10 @@ def payment(project_id: int, number: int) -> PaymentRequest:
 
 
 def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> Money:
-    """What was requested and cannot be requested again, of a contract's advance or one milestone."""
+    """Return the amount of this kind already requested under a contract, optionally for one milestone.
+
+    Returned and reversed requests do not count, unless they were reversed as not owed.
+    """
     return _money(
         db.session.scalar(*_select_requested(contract_id, kind, milestone_id, whole=milestone_id is None))
     )
@@ -216,7 +219,7 @@ def _select_requested(contract_id: int, kind: str, milestone_id: int | None, *, 
 
 
 def paid(contract_id: int, kind: str) -> Money:
-    """What was released for a contract, by kind of request, retention included."""
+    """Return the total of a contract's released payments of this kind, before retention is deducted."""
     return _money(db.session.scalar(*_paid(contract_id, kind)))
 
 
@@ -230,7 +233,7 @@ def _paid(contract_id: int, kind: str) -> Select[Money]:
 
 
 def done_with(contract_id: int, kind: str) -> Money:
-    """The same with what came back as not owed: all that the firm has no claim to any more."""
+    """Return the amount of this kind that can no longer be claimed: released, or reversed as not owed."""
     return _money(db.session.scalar(*_done_with(contract_id, kind)))
 
 
@@ -243,7 +246,7 @@ def _done_with(contract_id: int, kind: str) -> Select[Money]:
 
 
 def open_payments(project_id: int) -> int:
-    """How many requests wait for somebody: to be checked, to be paid, or for their reversal to be confirmed."""
+    """Count a project's payment requests that await verification, release or a reversal decision."""
     reversing = exists().where(Reversal.request_id == PaymentRequest.id, Reversal.decided_at.is_(None))
     query = select(func.count()).where(
         PaymentRequest.project_id == project_id, PaymentRequest.state.in_(OPEN_PAYMENTS) | reversing
@@ -252,7 +255,7 @@ def open_payments(project_id: int) -> int:
 
 
 def verified_worth(contract_id: int) -> Money:
-    """What a contract's verified milestones are worth, effective variations included."""
+    """Return the value of a contract's verified milestones, including effective variations."""
     base = select(func.sum(Milestone.amount)).where(
         Milestone.contract_id == contract_id, Milestone.state == "verified"
     )
@@ -274,11 +277,11 @@ def _money(value: object) -> Money:
     return value if isinstance(value, Money) else Money(int(value))  # type: ignore[call-overload]
 
 
-# -- X8–X11 -------------------------------------------------------------------------------------------
+# Acceptance, settlement and termination (X8-X11)
 
 
 def acceptance(project_id: int) -> Acceptance | None:
-    """The newest acceptance."""
+    """Return the project's latest acceptance, or None."""
     return db.session.scalars(*_acceptance(project_id)).first()
 
 
@@ -289,7 +292,7 @@ def _acceptance(project_id: int) -> Select[Acceptance]:
 
 
 def stood_accepted(project_id: int, at: datetime) -> bool:
-    """Whether the work was accepted just before an instant, whatever an objection undid since."""
+    """Return whether the work was accepted just before `at`, regardless of later objections."""
     query = select(Acceptance.confirmed_at).where(
         Acceptance.project_id == project_id, Acceptance.requested_at < at
     )
@@ -298,7 +301,7 @@ def stood_accepted(project_id: int, at: datetime) -> bool:
 
 
 def first_asked(project_id: int) -> datetime:
-    """When acceptance was asked for the first time."""
+    """Return when acceptance was first requested for the project."""
     return db.session.scalars(*_select_first_asked(project_id)).one()
 
 
@@ -308,7 +311,7 @@ def _select_first_asked(project_id: int) -> Select[datetime]:
 
 
 def check_items(acceptance_id: int) -> Sequence[CheckItem]:
-    """An acceptance's check-list."""
+    """Return an acceptance's checklist items in order."""
     return db.session.scalars(*_select_check_items(acceptance_id)).all()
 
 
@@ -318,18 +321,18 @@ def _select_check_items(acceptance_id: int) -> Select[CheckItem]:
 
 
 def last_item(acceptance_id: int) -> int:
-    """The number of a check-list's last item."""
+    """Return the highest item number in an acceptance's checklist; 0 if it is empty."""
     query = select(func.max(CheckItem.number)).where(CheckItem.acceptance_id == acceptance_id)
     return db.session.scalar(query) or 0
 
 
 def settlement(project_id: int) -> Settlement | None:
-    """The final account."""
+    """Return the project's final account, or None if it is not settled."""
     return db.session.get(Settlement, project_id)
 
 
 def termination(project_id: int) -> Termination | None:
-    """The newest proposal to terminate."""
+    """Return the latest proposal to terminate the project or its contract, or None."""
     return db.session.scalars(*_termination(project_id)).first()
 
 
@@ -340,19 +343,19 @@ def _termination(project_id: int) -> Select[Termination]:
 
 
 def next_number(model: type[Procurement | PaymentRequest | Variation | Acceptance], project_id: int) -> int:
-    """The number of a project's next part of a kind."""
+    """Return the next sequential number for a project's record of type `model`."""
     query = select(func.max(model.number)).where(model.project_id == project_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def newest_contract(project_id: int) -> Contract | None:
-    """The contract signed last, ended or not: whose firm may still be owed something."""
+    """Return the project's latest contract, even an ended one, or None."""
     query = select(Contract).where(Contract.project_id == project_id)
     return db.session.scalar(query.order_by(Contract.id.desc()).limit(1))
 
 
 def waits(project_id: int) -> Sequence[Wait]:
-    """What a project waits for now, most urgent first."""
+    """Return a project's open tasks, earliest deadline first."""
     return db.session.scalars(*_waits(project_id)).all()
 
 
@@ -363,13 +366,13 @@ def _waits(project_id: int) -> Select[Wait]:
 
 
 def late(project_id: int, now: datetime) -> Sequence[Wait]:
-    """What is overdue in a project."""
+    """Return a project's overdue tasks, earliest deadline first."""
     query = select(Wait).where(Wait.project_id == project_id, Wait.met_at.is_(None), Wait.due_at <= now)
     return db.session.scalars(query.order_by(Wait.due_at, Wait.id)).all()
 
 
 def reported_in(contract_id: int, start: datetime, end: datetime) -> bool:
-    """Whether the contractor showed anything in a stretch of time."""
+    """Return whether any evidence was submitted under a contract from `start` to before `end`."""
     query = (
         select(Evidence.id)
         .join(Milestone, Milestone.id == Evidence.milestone_id)

@@ -1,10 +1,10 @@
-"""Why projects refuse, in words, and what to do next."""
+"""Business-rule errors for projects, each with an explanation and a next step."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 
 NO_PROJECT = Refusal("no_project", N_("没有这个项目。"), N_("请从社区主页的项目列表查找。"), 404)
 NO_SUCH_PART = Refusal("no_such_part", N_("这个项目里没有这一项。"), N_("请回到项目页，从列表里打开。"), 404)
-# X3
+# Procurement (X3)
 NO_SUCH_FIRM = Refusal(
     "no_such_part", N_("没有这家单位。"), N_("请核对统一社会信用代码，或从承接单位的列表查找。"), 404
 )
@@ -127,7 +127,7 @@ OWN_PROPOSAL = Refusal(
     N_("请由其他单位报价。"),
     403,
 )
-# X4
+# Contract (X4)
 OVER_APPROVED = Refusal(
     "over_approved",
     N_("合同金额%(amount)s超过可用金额%(limit)s。"),
@@ -155,7 +155,7 @@ ADVANCE_OVER = Refusal(
 WRONG_DATES = Refusal(
     "wrong_dates", N_("日期先后不对。"), N_("请让开工早于完工，各节点的日期落在工期之内。"), 422
 )
-# X5
+# Milestones (X5)
 NOT_SUPERVISOR = Refusal(
     "not_supervisor",
     N_("您不是这个项目抽签产生的监督员，不能办理。"),
@@ -204,7 +204,7 @@ NOT_RUNNING = Refusal(
 RESUMES_TOO_SOON = Refusal(
     "resumes_too_soon", N_("预计恢复的日期要晚于今天。"), N_("请填写预计哪天恢复；到期没有恢复会公开。"), 422
 )
-# X6
+# Variations (X6)
 VARIATION_OPEN = Refusal("variation_open", N_("已有一项变更正在办理。"), N_("请等它办完后再提下一项。"))
 NO_VARIATION = Refusal(
     "no_such_part", N_("没有等着确认的变更，可能别人刚刚办过了。"), N_("请查看项目页上的最新进展。"), 404
@@ -250,7 +250,7 @@ DAYS_FIXED = Refusal(
 OVER_REDUCED = Refusal(
     "over_reduced", N_("核减的金额超过还没有支付的部分%(limit)s。"), N_("请减少核减金额。"), 422
 )
-# X7
+# Payments (X7)
 INVOICE_USED = Refusal(
     "invoice_used",
     N_("发票%(invoice)s已经用在项目%(code)s“%(title)s”的第%(number)d号请款，不能再次请款。"),
@@ -323,7 +323,7 @@ ADVANCE_RECLAIMED = Refusal(
     N_("没有挣得的预付款%(reclaim)s已经登记收回，这笔付款不再冲回。"),
     N_("收回登记错了的，请先冲销那笔登记；账上另有退回的钱，请在银行流水里写明它是什么。"),
 )
-# X8
+# Acceptance (X8)
 ACCEPTANCE_EARLY = Refusal(
     "acceptance_early",
     N_("还有%(open)d个节点没有核实，不能申请验收。"),
@@ -335,7 +335,7 @@ NOT_COSIGNED = Refusal(
     N_("请等监督员会签；逾期会由下一位监督员办理，并公开。"),
 )
 ALREADY_COSIGNED = Refusal("already_cosigned", N_("验收单已经会签。"), N_("请等街道专员确认。"))
-# X9
+# Settlement (X9)
 PAYMENTS_OPEN = Refusal(
     "payments_open",
     N_("还有%(open)d笔请款没有办完，这一步还不能办。"),
@@ -346,7 +346,7 @@ WORK_UNPAID = Refusal(
     N_("已核实的节点还有%(amount)s没有付清，不能办理。"),
     N_("请先由承接单位请款并拨付。"),
 )
-# terminate
+# Termination
 NO_MOTION = Refusal("no_motion", N_("议事会还没有通过终止这个项目的动议。"), N_("请等议事会会议表决。"))
 TERMINATION_OPEN = Refusal("termination_open", N_("已有一项终止提议正在办理。"), N_("请等它办完。"))
 NOTHING_TO_RECLAIM = Refusal(

@@ -1,4 +1,4 @@
-"""What must hold for each step of a project (X3–X11): pure."""
+"""Pure rules and calculations for the steps of a project (X3-X11), and labels for its tasks."""
 
 from __future__ import annotations
 
@@ -12,56 +12,60 @@ from micro_projects.kernel.refusal import N_
 RUNNING = ("contracted", "executing", "suspended", "acceptance", "rectifying", "accepted", "settling")
 """States in which a contractor may be paid for verified work."""
 REPORTED = ("contracted", "executing", "suspended", "acceptance", "rectifying")
-"""States whose progress is disclosed every month (E2)."""
+"""States in which a monthly progress notice (E2) is posted."""
 ASKS = ("ask_rest", "request_again")
-"""What a firm is to ask for: its own money, which waits for it after the limit as well."""
+"""Tasks in which a contractor claims its own money, which stays claimable after the deadline."""
 BEING_ACCEPTED = ("acceptance", "rectifying")
-"""States in which no acceptance stands, though an earlier one may have begun the warranty."""
+"""States with an acceptance in progress; an overturned earlier one may already have started the warranty."""
 
 
 def method(approved: Money, quotations_from: int) -> str:
-    """``single`` below the pack's amount, otherwise ``several`` (X3)."""
+    """Return `single` if the amount is below `quotations_from` (in fen), otherwise `several` (X3)."""
     return "single" if approved.fen < quotations_from else "several"
 
 
 def enough(have: int, need: int, attempt: int) -> bool:
-    """Whether one may award: as many as required, or at least one at the second invitation (X3)."""
+    """Return whether there are enough quotations to award: `need`, or at least one on the second attempt (X3)."""
     return have >= need or (attempt >= 2 and have >= 1)
 
 
 def reason_needed(method: str, have: int, need: int, is_lowest: bool) -> bool:
-    """A single quotation, too few, or not the lowest: the award says why."""
+    """Return whether an award needs a reason: a single quotation, too few, or not the lowest."""
     return method == "single" or have < need or not is_lowest
 
 
 def weights_whole(weights: Sequence[int]) -> bool:
-    """Whether weights are each above nothing and sum to 100 % (X4)."""
+    """Return whether the milestone weights are all positive and total 100 (X4)."""
     return bool(weights) and all(w > 0 for w in weights) and sum(weights) == 100
 
 
 def progress(milestones: Sequence[tuple[int, str]]) -> int:
-    """Percent done: the weights of verified milestones, never typed (X5). `milestones` are (weight, state)."""
+    """Return the percentage complete: the total weight of the verified (weight, state) pairs (X5)."""
     return sum(weight for weight, state in milestones if state == "verified")
 
 
 def passes_council(amounts: Sequence[Money], delta: Money, contract: Money, share: int, scope: bool) -> bool:
-    """Whether Σ|variations| with this one passes the pack's share of the contract, or the scope changes (X6)."""
+    """Return whether a variation needs the council's approval (X6).
+
+    It does if the scope changes, or if the absolute values of the earlier `amounts` and `delta` total more than
+    `share` basis points of the contract.
+    """
     varied = sum(abs(a.fen) for a in amounts) + abs(delta.fen)
     return scope or varied * 10_000 > contract.fen * share
 
 
 def withheld(amount: Money, retention: int) -> Money:
-    """The retention kept from a payment, rounded down to the fen."""
+    """Return the retention withheld from a payment at `retention` basis points, rounded down to the fen."""
     return amount * Fraction(retention, 10_000)
 
 
 def earned_advance(advance: Money, done: int) -> Money:
-    """What of an advance the verified work has earned; the rest is reclaimed on termination."""
+    """Return the part of an advance earned when the work is `done` percent complete."""
     return advance * Fraction(done, 100)
 
 
 def add_months(day: date, months: int) -> date:
-    """The same day `months` later, or the month's last."""
+    """Return the date `months` later, clamped to the last day of that month."""
     year, month = divmod(day.year * 12 + day.month - 1 + months, 12)
     for last in (day.day, 30, 29, 28):
         try:
@@ -72,7 +76,7 @@ def add_months(day: date, months: int) -> date:
 
 
 def in_time(starts: date, ends: date, dues: Sequence[date]) -> bool:
-    """Whether a contract's dates are in order and its milestones fall within."""
+    """Return whether a contract starts before it ends and all milestone dates lie within it."""
     return starts < ends and all(starts <= due <= ends for due in dues)
 
 
@@ -123,9 +127,9 @@ WAITS = {
     "draw_evaluation": N_("录入公开号码，抽出评价的居民"),
     "evaluate": N_("评价"),
 }
-"""What a project can wait for, as people read it."""
+"""Labels for the kinds of project task."""
 
 
 def held_by(what: str, holder: str) -> str:
-    """Whom people are told a wait is with, a key of `HOLDERS`: the firm that mends is not the contractor."""
+    """Return the `HOLDERS` key to display for a task; a repair task belongs to the repairing company."""
     return "mender" if what == "mend" else holder

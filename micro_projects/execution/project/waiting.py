@@ -1,4 +1,4 @@
-"""What a project waits for: begun when an act makes it somebody's turn, met when they act; and the dates that move."""
+"""Project tasks (`Wait` rows): opening and completing them, recusal from them and moving their deadlines."""
 
 from __future__ import annotations
 
@@ -38,23 +38,23 @@ LIMITS = {
     "settle": "settle_days",
     "reclaim": "pay_days",
 }
-"""The rule pack's working days for what an act does not date itself."""
+"""The cycle rule that gives each task's default deadline in working days."""
 OF_FIRMS = (*ASKS, "reclaim")
-"""What stays open between a firm and the public though the project is over: money on either side."""
+"""Tasks about money owed to or by a contractor, which stay open after the project ends."""
 OF_RUNNING = ("award", "vary_council", "vary_officer")
-"""What an objection or a motion begins, and nobody can do in a terminated project."""
+"""Tasks that an objection or motion can open but that are impossible in a terminated project."""
 WORK = ("deliver", "request_acceptance")
-"""What the contractor is to do by the contract's dates."""
+"""Contractor tasks whose deadlines come from the contract."""
 PAYING = ("verify_payment", "release_payment")
 OF_PAYMENTS = (*PAYING, "confirm_reversal")
-"""What is refused as well to an administrator, and to whoever is tied to a replaced or mending firm that is paid."""
+"""Tasks also closed to administrators and to anyone with a conflict with a replaced or repairing payee."""
 OF_OFFICES = ("contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
 APART = (*OF_OFFICES, "inspect", "cosign", "reinspect", "answer_account", "decide_account")
-"""What is refused to whoever has an interest (`parties.require_apart`)."""
+"""Tasks closed to anyone with a conflict of interest (`parties.require_no_conflict_of_interest`)."""
 
 
 def end_of(day: date) -> datetime:
-    """24:00 local of a day."""
+    """Return the local midnight at the end of `day`."""
     return midnight(day, ZONE, 1)
 
 
@@ -68,7 +68,10 @@ def open_task(
     ref_id: int = 0,
     title: str = "",
 ) -> None:
-    """It is `holder`'s turn to do `what`, until `due`, else until the rule pack's limit for it."""
+    """Open task `what` for `holder`, due at `due` or else after the default in `LIMITS`, if there is one.
+
+    If every holder of the role is recused, the administrators are asked to appoint another.
+    """
     if due is None and what in LIMITS and project.cycle_id is not None:
         due = places.due_after(now, getattr(cycles.by_id(project.cycle_id).pack, LIMITS[what]))
     db.session.add(
@@ -89,8 +92,11 @@ def open_task(
 
 
 def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref_id: int) -> None:
-    """Where a whole office stands aside, the step is on no desk: they, the officers and the administrator hear it."""
-    if what == "reclaim":  # the firm's to pay, but it is late until finance has recorded that
+    """Ask administrators for another appointee if every holder of the task's role is recused.
+
+    The role's holders and the officers are notified too, since the task is on no one's task list.
+    """
+    if what == "reclaim":  # The contractor repays, but the task stays open until finance records it.
         owing = db.session.get(Contract, ref_id) if ref_id else queries.newest_contract(project.id)
         if owing and whole_finance_tied(project.path, owing.contractor_id, now):
             _tell_all_apart(project, "finance", now)
@@ -110,7 +116,7 @@ def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
 
 
 def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
-    """Who stands aside from an office's step: for a hand in it, an interest, or a tie to the firm that is paid."""
+    """Return the ids of people recused from a task by an earlier step or a conflict of interest."""
     apart = hands_before(project, what, ref_id) | asked_queries.list_recused_people(project.id)
     if what in OF_PAYMENTS:
         apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
@@ -118,13 +124,13 @@ def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[i
 
 
 def administers(person_id: int, now: datetime) -> bool:
-    """In whatever place: who gives out accounts has no hand in a payment."""
+    """Return whether a person is an administrator in any area; administrators may not handle payments."""
     who = people.actor(person_id, now)
     return who is not None and "admin" in who.roles
 
 
 def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
-    """Who took the steps that this one checks, and so does not take it."""
+    """Return the ids of the people who took the steps that this task checks, and so may not do it."""
     if what in PAYING:
         request = db.session.get_one(PaymentRequest, ref_id)
         return {request.requested_by, request.verified_by}
@@ -144,7 +150,7 @@ def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
 
 
 def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
-    """Whether it is waited for."""
+    """Return whether the project has an open task `what` for the record `ref_id`."""
     query = select(Wait.id).where(
         Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at.is_(None)
     )
@@ -152,7 +158,7 @@ def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
 
 
 def until(projects: Collection[Project], what: str) -> dict[int, datetime | None]:
-    """By when it is to be done for each, by their ids: one statement."""
+    """Return the deadline of the open task `what` in each given project, keyed by project id."""
     query = select(Wait.project_id, Wait.due_at).where(
         Wait.project_id.in_([one.id for one in projects]), Wait.what == what, Wait.met_at.is_(None)
     )
@@ -160,7 +166,7 @@ def until(projects: Collection[Project], what: str) -> dict[int, datetime | None
 
 
 def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
-    """It was done."""
+    """Mark the project's open task `what` for `ref_id` as done; do nothing if there is none."""
     session = db.session()
     for key in session.scalars(*_update_met(project.id, what, ref_id, now)).all():
         if (loaded := session.identity_map.get(session.identity_key(Wait, key))) is not None:
@@ -175,26 +181,26 @@ def _update_met(project: int, step: str, ref: int, now: datetime) -> ReturningUp
 
 
 def take_up(project: Project, what: str, met_at: datetime | None, ref_id: int = 0) -> None:
-    """It was not done after all: it is waited for as before."""
+    """Reopen the task that was completed at `met_at`, with its original deadline."""
     its = (Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at == met_at)
     db.session.execute(update(Wait).where(*its).values(met_at=None))
 
 
 def meet_all(project: Project, now: datetime) -> None:
-    """Nothing is waited for any more, but what firms may ask for, pay back or mend, and answers to residents."""
+    """Close all of a project's open tasks except contractor claims, repayments, repairs and replies to residents."""
     stays = (*OF_FIRMS, "mend", "answer_impression")
     open_ = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(stays))
     db.session.execute(update(Wait).where(*open_).values(met_at=now))
 
 
 def hand_to(project: Project, what: str, holder: str) -> None:
-    """Another office has it from now on, with the same limit."""
+    """Reassign the project's open task `what` to another role, with the same deadline."""
     open_ = (Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None))
     db.session.execute(update(Wait).where(*open_).values(holder=holder))
 
 
 def pause(project: Project) -> None:
-    """Work stands still: what is asked of the contractor has no limit until it goes on."""
+    """Clear the deadlines of the contractor's delivery tasks while the work is paused."""
     db.session.execute(
         update(Wait)
         .where(Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.in_(WORK))
@@ -203,7 +209,10 @@ def pause(project: Project) -> None:
 
 
 def postpone(project: Project, days: int, now: datetime, milestone_id: int | None = None) -> None:
-    """The whole work is due `days` later (or sooner), with one of its milestones or with all that are not verified."""
+    """Move the contract's end date, milestone dates and their tasks by `days`, which may be negative.
+
+    All unverified milestones move, or only `milestone_id` if it is given.
+    """
     contract = queries.contract(project.id)
     if contract is None:
         return

@@ -1,4 +1,4 @@
-"""X9: the final account is drafted by the program, and closed by finance once the contractor had its say (E4)."""
+"""Commands to draft the final account and for finance to close it after the contractor's review (X9, E4)."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ PENALTY = N_("项目%(code)s“%(title)s”逾期%(days)d天完工，按合同�
 
 
 def begin_settling(by: Actor, project: Project, now: datetime) -> None:
-    """E3 let go: the program drafts the final account, and the contractor may look at it."""
+    """Start settlement once notice E3 has taken effect: draft the final account, or resume an existing draft."""
     permit(by, "project.begin_settling", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     apply_transition(project, MACHINE, "begin_settling", by=by, at=now)
@@ -68,7 +68,7 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Accepted anew after a late objection: the draft goes on where it stood, and its turn has its whole time."""
+    """Resume an existing draft account after a repeated acceptance, restarting its deadlines."""
     days = pack_of(project).settle_days
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
     if draft.state in rules.TURNS:
@@ -87,7 +87,7 @@ def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
 
 
 def draft_missing(now: datetime) -> None:
-    """Draft the final account of projects that were being settled before the program drafted any."""
+    """Draft final accounts for projects that entered settlement before drafts were introduced."""
     for project in settlement_queries.undrafted():
         waiting.complete_task(project, "settle", now)
         _draft(project, now)
@@ -143,7 +143,10 @@ def _disclose_draft(project: Project, contract: Contract, due: datetime, now: da
 
 
 def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
-    """Finance closes the account: all paid, the penalty and the remainder back, the retention apart (E4)."""
+    """Close the final account as finance staff, post notice E4 and return the settlement.
+
+    Takes the late penalty and returns unused money; the retention stays. Raises `Refused` if a condition is unmet.
+    """
     permit(by, "project.settle", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     contract = parties.contract_in_force(project)
@@ -164,7 +167,7 @@ STAYS = N_("没有请款的单位已经过了期限：它的钱留着，随时�
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """What must hold to settle: `good` says that it does, the refusal that it does not."""
+    """A condition for settlement, with the message `good` for when it is met and the error for when it is not."""
 
     met: bool
     good: str
@@ -173,7 +176,7 @@ class Condition:
 
 
 def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: datetime) -> list[Condition]:
-    """All of them, for the page and for the act: paid, and the contractor had its say."""
+    """Return the conditions for settling: no open payments, verified work paid and the contractor's review over."""
     open_ = queries.open_payments(project.id)
     left_open = Money.sum(claims.staying_open(project, now).values())
     due = unpaid(project) - penalty - left_open
@@ -233,7 +236,7 @@ def _in_words(known: Mapping[str, str], made: Settlement) -> Sentence:
 
 
 def _take_penalty(by: Actor, project: Project, late: Penalty, kept: Money, now: datetime) -> Money:
-    """What the contractor lost by delay goes to the pool, as far as it is under contract and `kept` for nobody."""
+    """Post the late penalty to the pool, up to the contract balance not `kept` for contractors, and return it."""
     amount = min(late.stands, ledger.balance(project.id, "contracted") - kept)
     if amount:
         words = build_message(
@@ -265,18 +268,18 @@ def _post(
 
 
 def unpaid(project: Project) -> Money:
-    """What of the verified work is not paid, with the share of the advance that it earned; of every firm's."""
+    """Return the total still owed to all of a project's contractors for verified work, including earned advances."""
     return Money.sum(owed(contract) for contract in queries.contracts(project.id))
 
 
 def require_paid(project: Project, now: datetime | None = None) -> None:
-    """Refuse while verified work is not paid, but for what a firm had its time to ask for."""
+    """Raise `Refused` if verified work is unpaid; with `now`, claims past their deadline are ignored."""
     due = unpaid(project) - Money.sum(claims.staying_open(project, now).values() if now else ())
     require(due <= ZERO, refusals.WORK_UNPAID, amount=due)
 
 
 def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> None:
-    """The project is settled or over, and something is left for firms that did not ask."""
+    """Open a claim task for each contract in `sums` when a project ends, and close those of the others."""
     for contract in queries.contracts(project.id):
         if contract.id in sums:
             let_ask(project, contract, sums[contract.id], now, TO_ASK_LEFT)
@@ -285,7 +288,7 @@ def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> N
 
 
 def all_asked(project: Project, contract: Contract, now: datetime) -> None:
-    """A firm has nothing left to ask for its work: nor is it waited for to ask again for what came back."""
+    """Close a contract's tasks to claim payment, including those to request reversed payments again."""
     waiting.complete_task(project, "ask_rest", now, contract.id)
     for one in queries.payments(project.id):
         if one.contract_id == contract.id and one.state == "reversed" and one.kind not in KEPT:
@@ -293,7 +296,10 @@ def all_asked(project: Project, contract: Contract, now: datetime) -> None:
 
 
 def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = "") -> None:
-    """A firm may still ask, and is told until when; its money waits under the contract until it does."""
+    """Open a task for the contractor to claim `sum_`, and notify it if the message id `letter` is given.
+
+    Does nothing if the amount is zero or the task is already open.
+    """
     if not sum_ or waiting.is_open(project, "ask_rest", contract.id):
         return
     due = now + timedelta(days=pack_of(project).pay_days)

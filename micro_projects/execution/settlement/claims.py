@@ -1,7 +1,7 @@
-"""What firms earned and were not paid; and what of it stays open by itself, so that nobody's silence stops anything.
+"""Calculations of what contractors have earned but not been paid (X3, X9).
 
-Each firm is told by letter until when to ask. After that its money is still there for it, whenever it asks, but
-neither the final account nor an end of the project or of the year waits for it any more (X3, X9).
+Each contractor is notified of a deadline for claiming. After it the money stays claimable, but no longer delays
+settlement, termination or the end of the cycle.
 """
 
 from __future__ import annotations
@@ -27,37 +27,37 @@ from micro_projects.kernel.money import ZERO, Money
 
 
 def owed(contract: Contract) -> Money:
-    """What a firm earned by verified work and was not paid: its milestones, and their share of the advance."""
+    """Return what a contractor has earned by verified work and not been paid, including its share of the advance."""
     earned = rules.earned_advance(contract.advance, queries.progress(contract.id))
     advance = max(earned - queries.done_with(contract.id, "advance"), ZERO)
     return queries.verified_worth(contract.id) - queries.done_with(contract.id, "milestone") + advance
 
 
 def earned(contract: Contract) -> Money:
-    """What a contract that ended before its end came to: its verified work, with that share of the advance."""
+    """Return the value of a contract that ended early: verified work plus the earned share of the advance."""
     share = rules.earned_advance(contract.advance, queries.progress(contract.id))
     return queries.verified_worth(contract.id) + share
 
 
 def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penalty:
-    """The penalty as a final account would take it."""
+    """Return the late penalty as the final account would deduct it, capped at what is still unpaid."""
     late = settlement_queries.penalty(contract, now)
     return late._replace(stands=settlement_queries.within_unpaid(contract, late.stands))
 
 
 def claim(project: Project, contract: Contract, now: datetime) -> Money:
-    """The same less what the contract in force lost by delay: what the firm still gets when it asks."""
+    """Return what a contractor can still be paid: the amount `owed` less any late penalty."""
     lost = ZERO
     if contract.ended_at is None and project.state != "terminated":
         settled = queries.settlement(project.id)
         lost = settled.penalty if settled else penalty_taken(contract, now).stands
-    if lost and settlement_queries.is_ending(project.id):  # no penalty is taken from what is terminated
+    if lost and settlement_queries.is_ending(project.id):  # No penalty is charged on termination.
         lost = ZERO
     return max(owed(contract) - lost, ZERO)
 
 
 def staying_open(project: Project, now: datetime) -> dict[int, Money]:
-    """By contract, what nobody asked for although the firm's time to do so is over."""
+    """Return the unpaid claims whose deadline has passed, keyed by contract id."""
     limits = _limits(project)
     found = {}
     for contract in queries.contracts(project.id):
@@ -68,7 +68,7 @@ def staying_open(project: Project, now: datetime) -> dict[int, Money]:
 
 
 def times_to_ask(project: Project, now: datetime) -> list[datetime]:
-    """Until when firms that have something left to ask for are waited for."""
+    """Return the claim deadlines of the project's contractors that are still owed money."""
     owed_ = [one for one in queries.contracts(project.id) if claim(project, one, now)]
     return [_until(project, one, now) for one in owed_] + [
         due for contract_id, due in _limits(project).items() if contract_id in {one.id for one in owed_}
@@ -76,12 +76,12 @@ def times_to_ask(project: Project, now: datetime) -> list[datetime]:
 
 
 def kept_under_contract(project: Project, owed_: Money) -> Money:
-    """What stays under contract for firms that are owed so much: all of it, as far as it is there."""
+    """Return how much of `owed_` can be reserved for contractors: at most the `contracted` balance."""
     return min(owed_, ledger.balance(project.id, "contracted"))
 
 
 def _until(project: Project, contract: Contract, now: datetime) -> datetime:
-    """Until when a firm was told to ask: replaced, at the end of the project, or with the draft of its account."""
+    """Return a contractor's claim deadline, which follows from its replacement, a termination or the draft account."""
     if contract.ended_at is not None:
         return contract.ended_at + timedelta(days=pack_of(project).pay_days)
     ending = queries.termination(project.id)
@@ -92,12 +92,12 @@ def _until(project: Project, contract: Contract, now: datetime) -> datetime:
 
 
 def asked_until(project: Project, carried_at: datetime) -> datetime:
-    """Until when the firm of a project that is to end asks for its verified work."""
+    """Return the deadline for claiming verified work after a termination motion was carried at `carried_at`."""
     return places.due_after(carried_at, pack_of(project).vary_days)
 
 
 def _limits(project: Project) -> dict[int, datetime]:
-    """By contract, until when something that came back may be asked for again."""
+    """Return the latest deadline of the open claim tasks, keyed by contract id."""
     found: dict[int, datetime] = {}
     for what, ref, contract, due in db.session.execute(*_select_limits(project.id)):
         which = contract if what == "request_again" else ref
@@ -114,5 +114,5 @@ def _select_limits(project_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def is_over(project: Project) -> bool:
-    """Whether the project's own money was given back already: what is left is owed to somebody."""
+    """Return whether the project is settled or terminated, so that its unused money has been returned."""
     return project.state in AFTER_SETTLEMENT

@@ -1,4 +1,4 @@
-"""Forms of the final account, of a penalty waived, of an early end and of mending from the retention. Shape only."""
+"""Forms for the final account, penalty waivers, termination, replacement and repair orders."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ def _answer(label: Any) -> TextAreaField:
 
 
 class Settle(Form):
-    """The final account's words."""
+    """Finance's public note on the final account."""
 
     text = TextAreaField(_l("决算说明"), [required(), at_most(1000)], description=PUBLIC)
 
 
 class Dispute(Form):
-    """What the contractor disagrees about."""
+    """The contractor's objections to the draft account, by topic."""
 
     delay = TextAreaField(
         _l("逾期天数或违约金"),
@@ -43,12 +43,12 @@ class Dispute(Form):
     other = TextAreaField(_l("其他"), [Optional(), at_most(1000)], description=PUBLIC)
 
     def points(self) -> dict[str, str]:
-        """By what it is about."""
+        """Return the entered text for each topic in `rules.POINTS`; empty where there is none."""
         return {about: self[about].data or "" for about in rules.POINTS}
 
 
 class Answers(Form):
-    """The sub-district's answer to each point that was made; the other fields are taken away."""
+    """The sub-district's answers to the disputed points; the view removes the fields of undisputed topics."""
 
     delay = _answer(_l("答复：逾期天数或违约金"))
     work = _answer(_l("答复：核实的工作或金额"))
@@ -57,13 +57,13 @@ class Answers(Form):
 
 
 class Insist(Form):
-    """Why the answer is not accepted."""
+    """The contractor's reason for rejecting the sub-district's answer."""
 
     text = TextAreaField(_l("不接受的理由"), [required(), at_most(1000)], description=PUBLIC)
 
 
 class Decide(Form):
-    """How it ends."""
+    """The resolution of a dispute about the final account."""
 
     how = RadioField(
         _l("怎么了结的"),
@@ -82,7 +82,7 @@ class Decide(Form):
 
 
 class Waive(Form):
-    """A penalty lowered or waived."""
+    """The reduced late penalty and the reason for reducing it."""
 
     penalty = MoneyField(
         _l("仍需扣除的金额"),
@@ -95,7 +95,7 @@ class Waive(Form):
 
 
 class Terminate(Form):
-    """Why it should end, and whose fault that is."""
+    """The reason for terminating a project and who is at fault."""
 
     fault = RadioField(
         _l("责任在谁"),
@@ -107,7 +107,7 @@ class Terminate(Form):
 
 
 class Replace(Terminate):
-    """Why another firm should take over, and whose fault that is."""
+    """The reason for replacing the contractor and who is at fault."""
 
     fault = RadioField(
         _l("责任在谁"),
@@ -118,7 +118,7 @@ class Replace(Terminate):
 
 
 class DecideReplacement(Form):
-    """Whether another firm takes over."""
+    """Finance's decision on replacing the contractor."""
 
     replace = RadioField(
         _l("您的决定"),
@@ -136,7 +136,7 @@ class DecideReplacement(Form):
 
 
 class Side(Form):
-    """The firm's side."""
+    """The contractor's response to a proposed termination or replacement."""
 
     text = TextAreaField(
         _l("情况说明"), [required(), at_most(2000)], description=_l("会公开，决定的人事先能看到。")
@@ -144,13 +144,13 @@ class Side(Form):
 
 
 class Reclaimed(Form):
-    """Which advance came back; asked only where several are owed."""
+    """The choice of which advance was repaid; shown only if several are owed."""
 
     contract = RadioField(_l("到账的款项"), [require_choice()], coerce=int)
 
 
 class Mend(Form):
-    """A defect for another firm."""
+    """An order for another company to repair a defect."""
 
     defect = SelectField(_l("缺陷"), [require_choice()], coerce=int)
     firm = SelectField(_l("由哪家单位代修"), [require_choice()], coerce=int)

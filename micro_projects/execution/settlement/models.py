@@ -1,4 +1,4 @@
-"""The final account and how it was agreed on, a penalty that was waived, an early end, mending from the retention."""
+"""Models for final accounts and their drafts, penalty waivers, terminations and repair orders."""
 
 from datetime import date, datetime
 from typing import Any
@@ -26,24 +26,24 @@ class Settlement(Base):
 
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), primary_key=True)
     contracted: Mapped[Money]
-    """The amount of the last contract, with what those before it came to."""
+    """The last contract's amount plus what earlier contracts earned."""
     supplements: Mapped[Money]
     """Net of reductions."""
     paid: Mapped[Money]
     retention: Mapped[Money]
     penalty: Mapped[Money]
-    """For delay; went to the pool."""
+    """The late penalty, paid into the pool."""
     owed: Mapped[Money] = mapped_column(default=ZERO, server_default="0")
-    """What was verified and nobody asked for: it stays under the contracts."""
+    """Verified work not yet claimed; the money stays under the contracts."""
     remainder: Mapped[Money]
-    """What returned to where it came from at the settlement, with the unearned part of advances reversed before."""
+    """The amount returned to its sources at settlement, including unearned advances reversed earlier."""
     text: Mapped[str]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
 
 
 class SettlementDraft(HasState, Base):
-    """The final account as the program drafted it (决算草案), before the contractor and whoever answers them."""
+    """The generated draft of a final account (决算草案) and the state of the contractor's review."""
 
     __tablename__ = "settlement_draft"
     __table_args__ = (
@@ -58,12 +58,12 @@ class SettlementDraft(HasState, Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), unique=True)
     contract_id: Mapped[int] = mapped_column(ForeignKey("contract.id"))
     due_at: Mapped[datetime]
-    """Until when its present state waits for whoever has the next word."""
+    """The deadline for the next response in the current state."""
     replied_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who spoke for the contractor."""
+    """The person who responded for the contractor."""
     answered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     insisted: Mapped[str | None] = mapped_column()
-    """Why the contractor does not accept the answer."""
+    """The contractor's reason for rejecting the answer."""
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     how: Mapped[str | None]
     met_on: Mapped[date | None]
@@ -75,7 +75,7 @@ class SettlementDraft(HasState, Base):
 
 
 class SettlementPoint(Base):
-    """One thing the contractor disagrees about, and the answer to it."""
+    """One point of the draft account that the contractor disputes, and the answer to it."""
 
     __tablename__ = "settlement_point"
     __table_args__ = (
@@ -101,7 +101,7 @@ class SettlementPoint(Base):
 
 
 class PenaltyWaiver(Base):
-    """A penalty for delay lowered or waived (减免) by an officer, with a reason. The newest holds."""
+    """An officer's reduction or waiver (减免) of a late penalty, with its reason. The newest one applies."""
 
     __tablename__ = "penalty_waiver"
     __table_args__ = (
@@ -113,7 +113,7 @@ class PenaltyWaiver(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     was: Mapped[Money]
     stands: Mapped[Money]
-    """What is still to be paid."""
+    """The penalty that remains."""
     reason: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
@@ -123,9 +123,9 @@ class PenaltyWaiver(Base):
 
 
 class Termination(Base):
-    """A proposal to terminate (终止), with whose fault it is; the firm is heard first.
+    """A proposal to terminate (终止) a project or only its contract; the contractor may respond first.
 
-    A project: the council moves, the officer confirms. A `contract`, so that another firm takes over: finance decides.
+    For a project, the council votes and the officer confirms. For a contract (a replacement), finance decides.
     """
 
     __tablename__ = "termination"
@@ -149,27 +149,27 @@ class Termination(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"))
-    """The only thing that ends, while the project goes on; none when the project itself ends."""
+    """The contract to end in a replacement; None when the project itself is terminated."""
     reason: Mapped[str] = mapped_column()
     fault: Mapped[str]
     """A key of `rules.FAULTS`: part of what the council votes on."""
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime] = mapped_column()
     hear_until: Mapped[datetime | None]
-    """Until when the contractor may say its side; none without a contract."""
+    """The contractor's deadline to respond; None without a contract."""
     heard: Mapped[str | None] = mapped_column()
-    """What it said."""
+    """The contractor's response."""
     heard_at: Mapped[datetime | None]
     carried: Mapped[bool | None]
-    """The council's motion, or what finance decided."""
+    """The result of the council's motion or finance's decision; None until then."""
     carried_at: Mapped[datetime | None]
     confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     confirmed_at: Mapped[datetime | None]
     closed_at: Mapped[datetime | None]
-    """When it was lost, or confirmed."""
+    """When the proposal was rejected or confirmed."""
     remainder: Mapped[Money | None]
     reclaim: Mapped[Money | None]
-    """The part of the advance that no verified work earned, less what was reversed since."""
+    """The unearned part of the advance, less any later reversals."""
     reclaim_due_at: Mapped[datetime | None]
     reclaimed_at: Mapped[datetime | None]
     reason_told: Mapped[str] = column_property(
@@ -183,13 +183,13 @@ class Termination(Base):
 
 
 def reason_withheld(words: Any, project_id: Any) -> ColumnElement[bool]:
-    """That a row repeats why a project or its contract was to end, and that is withheld."""
+    """Return a SQL condition that `words` repeats a termination reason that has been redacted."""
     same = exists().where(Termination.project_id == project_id, Termination.reason == words)
     return same.where(Termination.reason_told == telling.WITHHELD).correlate_except(Termination)
 
 
 class Mending(Base):
-    """A defect the contractor left, mended by another firm and paid from the retention (代修, X11)."""
+    """An order for another company to repair a contractor's defect, paid from the retention (代修, X11)."""
 
     __tablename__ = "mending"
     __table_args__ = (
@@ -201,11 +201,11 @@ class Mending(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     defect_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
-    """The finding or the matter that reported it."""
+    """The finding or service request that reported the defect."""
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"))
-    """The other firm."""
+    """The repairing company."""
     amount: Mapped[Money]
-    """The most it may ask for."""
+    """The maximum it may request."""
     reason: Mapped[str] = mapped_column()
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
@@ -243,7 +243,7 @@ add_check_trigger(
         "OR COALESCE(NEW.contract_id, 0) <> COALESCE(OLD.contract_id, 0)"
     ),
 )
-# X3: no firm is replaced but by two people, once it was heard.
+# X3: a contract can end only through a confirmed replacement proposal.
 add_check_trigger(
     "contract_replaced",
     "contract",
@@ -254,7 +254,7 @@ add_check_trigger(
         "(SELECT 1 FROM termination t WHERE t.contract_id = NEW.id AND t.confirmed_at IS NOT NULL)"
     ),
 )
-# X9: no final account while the contractor may still reply, or a disagreement is open.
+# X9: the account cannot be closed while the contractor may still respond or a dispute is open.
 add_check_trigger(
     "settlement_replied",
     "settlement",
@@ -264,7 +264,7 @@ add_check_trigger(
         "AND d.state IN ('agreed','unanswered','decided'))"
     ),
 )
-# The penalty is at most what the contract says.
+# The penalty may not exceed the contract's cap.
 add_check_trigger(
     "posting_penalty",
     "posting",
@@ -276,7 +276,7 @@ add_check_trigger(
         "FROM contract c WHERE c.project_id = NEW.subject_id AND c.ended_at IS NULL)"
     ),
 )
-# X11: only another firm than the one that left the defect, never more than is kept, and no defect is paid for twice.
+# X11: a repair must go to another company, stay within the retention and not pay for a defect twice.
 add_check_trigger(
     "mending_by_another",
     "mending",

@@ -1,4 +1,4 @@
-"""The final account as the page shows it: computed from what was signed, verified and paid, never typed."""
+"""Figures for the final account page, computed from contracts, verified work and payments."""
 
 from __future__ import annotations
 
@@ -25,96 +25,96 @@ from micro_projects.web.errors import translate_refusal
 
 @dataclass(frozen=True, slots=True)
 class Replaced:
-    """What became of the money of a contract whose firm another one followed."""
+    """The financial outcome of a replaced contractor's contract."""
 
     firm: str
     number: str
-    """Of the contract."""
+    """The contract number."""
     released: Money
-    """Paid, with what was kept back."""
+    """Payments released, including the retention withheld."""
     unearned: Money
-    """Of its advance: to be paid back, or paid back already."""
+    """The unearned part of the advance, whether or not it has been repaid."""
     owed: Money
-    """Verified, and not asked for yet."""
+    """Verified work not yet paid."""
 
     @property
     def earned(self) -> Money:
-        """All that the firm gets."""
+        """The total this contractor is entitled to."""
         return self.released - self.unearned + self.owed
 
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """How a project's money stands, now or when it was settled."""
+    """A project's financial position, currently or as settled."""
 
     variations: list[Variation]
     late: Penalty
     plan: Plan
     left: Money
-    """What the contract and the project's own account still hold."""
+    """The balance of the project's `contracted` and `committed` accounts."""
     back: dict[str, Money]
-    """Where the remainder went, by kind of account; before the account is closed, that of a reversed advance."""
+    """Money returned, by destination account kind; before settlement, only that of a reversed advance."""
     unearned: Money | None
-    """Of a contract that ended before its end: the part of the advance that no verified work earned."""
+    """The unearned part of the advance if the contract ended early, otherwise None."""
     owed: Money
-    """Of such a contract: what verified work earned and was not paid."""
+    """Unpaid verified work, if the contract ended early."""
     before: Sequence[Replaced] = ()
-    """Firms that worked before this one."""
+    """The contractors that were replaced before this one."""
     not_owed: Money = ZERO
-    """What this one was paid by mistake and gave back after the account was closed."""
+    """Mistaken payments that this contractor returned after settlement."""
     uncapped: Money = ZERO
-    """What the penalty would be, had the firm that much still to get."""
+    """The penalty before it is capped at the unpaid amount."""
 
     @property
     def earned(self) -> Money:
-        """What the firm keeps of a contract that ended before its end."""
+        """What the contractor is entitled to under a contract that ended early."""
         return self.plan.released - (self.unearned or ZERO) + self.owed
 
     @property
     def varied(self) -> Money:
-        """All variations in effect together."""
+        """The net total of the variations in effect."""
         return Money.sum(v.amount for v in self.variations)
 
     @property
     def all_back(self) -> Money:
-        """The remainder, with what came back as not owed since."""
+        """The total returned to the funding sources so far."""
         return Money.sum(self.back.values())
 
     @property
     def due(self) -> Money:
-        """What the contractor gets in all."""
+        """The total due to the contractor, after the penalty."""
         return self.plan.whole - self.late.stands - self.not_owed
 
     @property
     def unpaid(self) -> Money:
-        """What of that is not paid yet."""
+        """The part of `due` that is not yet paid."""
         return max(self.due - self.plan.released, ZERO)
 
     @property
     def remainder(self) -> Money:
-        """What will be back when the account is closed, the penalty apart; what is owed to anybody does not."""
+        """The total returned once the account is closed, excluding the penalty and anything owed to contractors."""
         owed = Money.sum(one.owed for one in self.before)
         return max(self.left - self.unpaid - self.late.stands - owed, ZERO) + self.all_back
 
     @property
     def all_due(self) -> Money:
-        """What all firms get together."""
+        """The total due to the current and earlier contractors."""
         return (self.due if self.unearned is None else self.earned) + Money.sum(o.earned for o in self.before)
 
     @property
     def all_paid(self) -> Money:
-        """What all firms were paid and keep, the retention with it."""
+        """The total paid to all contractors, including retention and excluding unearned advances."""
         own = self.plan.released - (self.unearned or ZERO)
         return own + Money.sum(one.released - one.unearned for one in self.before)
 
     @property
     def all_unpaid(self) -> Money:
-        """What is left of that."""
+        """The part of `all_due` that is not yet paid."""
         return max(self.all_due - self.all_paid, ZERO)
 
 
 def account_of(whole: ProjectPage, now: datetime) -> Account | None:
-    """Of a project under contract; a settled one stands as it was settled: six statements."""
+    """Return a project's financial position for the account page, or None if it never had a contract."""
     contract = whole.contract
     if contract is None:
         return None
@@ -151,7 +151,7 @@ def _replaced(one: Worked, not_owed: Money) -> Replaced:
 def standing(
     project: Project, account: Account | None, draft: SettlementDraft | None, now: datetime
 ) -> list[tuple[str, bool]]:
-    """What must hold to settle, in words, and whether it does."""
+    """Return (translated text, whether met) for each settlement condition; empty without a draft account."""
     if account is None or draft is None:
         return []
     return [

@@ -1,4 +1,4 @@
-"""Reading what a project is late, what that costs, and how its final account stands."""
+"""Queries for delay, late penalties, payment plan totals and the draft final account."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from micro_projects.web.formatting import ZONE
 
 
 class Penalty(NamedTuple):
-    """How late the work is, what the contract says that costs, and what of it stands."""
+    """A late penalty: the delay, the contractual amount (`computed`) and what remains after any waiver (`stands`)."""
 
     delay: Delay
     computed: Money
@@ -44,25 +44,25 @@ class Penalty(NamedTuple):
 
 
 def undrafted() -> Sequence[Project]:
-    """Projects being settled without a drafted account."""
+    """Return the projects in settlement that have no draft account."""
     drafted = select(SettlementDraft.project_id)
     query = select(Project).where(Project.state == "settling", Project.id.not_in(drafted))
     return db.session.scalars(query.order_by(Project.id)).all()
 
 
 def penalty(contract: Contract, now: datetime) -> Penalty:
-    """The penalty for delay as it stands now; nobody types a day or an amount: two statements."""
+    """Compute a contract's current late penalty from its dates, taking any waiver into account."""
     late = delay(contract, now)
     computed = rules.penalty(contract.amount, contract.penalty, contract.penalty_most, late.days)
     lowered = waiver(contract)
     if lowered and lowered.at < contract.at and computed <= lowered.stands:
-        lowered = None  # another firm's, which changed nothing
+        lowered = None  # An earlier contractor's waiver, which has no effect here.
     stands = min(computed, lowered.stands) if lowered else computed
     return Penalty(late, computed, stands, lowered)
 
 
 def waiver(contract: Contract) -> PenaltyWaiver | None:
-    """How a contract's penalty was lowered last: while it ran, or by whatever its account was settled with."""
+    """Return the latest penalty waiver granted during a contract or used in its settlement, or None."""
     asked = _waiver(contract.project_id, contract.at, contract.ended_at, ended=contract.ended_at is not None)
     return db.session.scalars(*asked).first()
 
@@ -81,7 +81,7 @@ def _waiver(
 
 
 def delay(contract: Contract, now: datetime) -> Delay:
-    """From the last day of the contract, as it was moved, to the showing that passed, or to when work stopped."""
+    """Return a contract's delay: from its current end date until completion, the start of a pause or `now`."""
     shown = rules.shown_at(_showings(contract.project_id))
     stopped = pause(contract.project_id) if by_id(contract.project_id).state == "suspended" else None
     return Delay(
@@ -93,7 +93,7 @@ def delay(contract: Contract, now: datetime) -> Delay:
 
 
 def _showings(project_id: int) -> list[Showing]:
-    """When each acceptance was asked for, when its last fault was shown as mended, and whether one is left."""
+    """Return, for each of a project's acceptances in order, when the work was last presented and its result."""
     rows: Any = db.session.execute(*_select_showings(project_id))
     return [Showing(bool(r[0]), max(r[1], r[2] or r[1]), bool(r[3])) for r in rows]
 
@@ -118,7 +118,7 @@ def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
 
 
 def is_accepted(project_id: int) -> bool:
-    """Whether an acceptance of a project was ever confirmed."""
+    """Return whether any acceptance of the project has ever been confirmed."""
     return db.session.scalar(*_select_is_accepted(project_id)) is not None
 
 
@@ -131,10 +131,10 @@ def _select_is_accepted(project_id: int) -> Select[int]:
 
 
 def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Money:
-    """What of the payment plan is not paid yet, so that a penalty still lowers what the contractor gets.
+    """Return how much of the payment plan must stay unpaid to cover a late penalty.
 
-    Until the acceptance has passed the most there can be, then exactly what stands; nothing under a contract that
-    ended, nothing more once the account is closed, and none is taken from a terminated project.
+    This is the maximum penalty before acceptance and the actual one after it. It is zero for an ended contract and
+    for a project that is settled or being terminated.
     """
     over = contract.ended_at is not None or project.state in AFTER_SETTLEMENT
     if not contract.penalty or over or is_ending(project.id):
@@ -145,7 +145,7 @@ def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Mon
 
 
 def is_ending(project_id: int) -> bool:
-    """Whether the council carried a project's termination: what was verified is paid whole."""
+    """Return whether the council has carried the project's termination, so that no penalty is deducted."""
     return db.session.scalar(*_select_is_ending(project_id)) is not None
 
 
@@ -160,21 +160,21 @@ def _select_is_ending(project_id: int) -> Select[int]:
 
 
 class Worked(NamedTuple):
-    """A contract that another one followed: what of it was done, and paid."""
+    """The work done and payments made under an earlier contract."""
 
     contract: Contract
     firm: str
     done: int
-    """The weights of its verified milestones."""
+    """The total weight of its verified milestones."""
     worth: Money
-    """What those are worth, with their variations."""
+    """The value of those milestones, including variations."""
     advanced: Money
     paid: Money
-    """For milestones."""
+    """Released milestone payments."""
 
 
 def worked_before(contract: Contract) -> list[Worked]:
-    """A project's earlier contracts, oldest first: one statement."""
+    """Return the work and payments under the project's contracts before this one, oldest first."""
     rows: Any = db.session.execute(*_worked_before(contract.project_id, contract.id))
     return [
         Worked(
@@ -210,29 +210,29 @@ def _worked_before(project_id: int, contract_id: int) -> Executable:
 
 
 class Plan(NamedTuple):
-    """A contract's payment plan with its variations in effect: advance and milestones, no retention's return."""
+    """Totals of a contract's payment plan: advance, milestones and variations, without retention payouts."""
 
     whole: Money
     asked: Money
-    """Requested and not returned."""
+    """Requested, and neither returned nor reversed."""
     released: Money
 
     @property
     def left(self) -> Money:
-        """What nobody asked for yet."""
+        """The amount not yet requested."""
         return self.whole - self.asked
 
 
 def plan(contract_id: int) -> Plan:
-    """How much of a contract is planned, asked for and paid: one statement."""
+    """Return a contract's planned, requested and released totals."""
     advance, milestones, more, requested, released = _planned(contract_id)
     return Plan(Money(advance + milestones + more), Money(requested), Money(released))
 
 
 def within_unpaid(contract: Contract, penalty: Money) -> Money:
-    """No penalty is more than the firm still gets, of which a reduction may have left less: one statement.
+    """Return `penalty` capped at the unpaid part of the contract's payment plan.
 
-    A payment that comes back after the account was drafted does not make it more.
+    Reversing a payment after the account was drafted does not raise the cap.
     """
     if not penalty:
         return ZERO
@@ -241,7 +241,7 @@ def within_unpaid(contract: Contract, penalty: Money) -> Money:
 
 
 def _released_at_draft(contract: Contract) -> Select[Any]:
-    """By the journal's order; nothing before there is a draft."""
+    """Select the total released when settlement began, by audit trail order; NULL before there is a draft."""
     begun = get_alias(JournalEntry, "begun")
     first = select(func.min(begun.id)).where(
         begun.subject_id == contract.project_id, begun.act == "project.begin_settling"
@@ -258,7 +258,7 @@ def _released_at_draft(contract: Contract) -> Select[Any]:
 
 
 def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
-    """In fen: the advance, the milestones, the variations, what is asked for, what is released."""
+    """Return a contract's advance, milestone, variation, requested and released totals in fen, then `further` sums."""
     query, given = _sums(contract_id)
     if further:
         query = query.add_columns(*(one.scalar_subquery() for one in further))
@@ -288,11 +288,11 @@ def _fen(value: object) -> int:
     return value.fen if isinstance(value, Money) else int(value or 0)  # type: ignore[call-overload]
 
 
-# -- the draft -----------------------------------------------------------------------------------------------
+# The draft account
 
 
 def draft(project_id: int) -> SettlementDraft | None:
-    """The draft of a project's final account."""
+    """Return the project's draft final account, or None."""
     return db.session.scalar(*_select_draft(project_id))
 
 
@@ -302,13 +302,13 @@ def _select_draft(project_id: int) -> Select[SettlementDraft]:
 
 
 def points(draft_id: int) -> Sequence[SettlementPoint]:
-    """What the contractor disagrees about."""
+    """Return the points that the contractor disputes in a draft account."""
     query = select(SettlementPoint).where(SettlementPoint.draft_id == draft_id)
     return db.session.scalars(query.order_by(SettlementPoint.id)).all()
 
 
 def drafted(project_id: int) -> tuple[SettlementDraft | None, list[SettlementPoint]]:
-    """The draft with what the contractor disagrees about: one statement."""
+    """Return the project's draft account (or None) and its disputed points, in one query."""
     rows: Any = db.session.execute(*_drafted(project_id)).all()
     return (rows[0][0] if rows else None), [row[1] for row in rows if row[1] is not None]
 
@@ -326,11 +326,11 @@ def _drafted(project_id: int) -> Executable:
 HAD_A_HAND = JournalEntry.act.not_in(
     [f"objection.{act}" for act in ("acknowledge", "reveal", "reject", "reject_finally")]
 )
-"""Who only heard an objection and rejected it was chosen for having no part, and changed nothing."""
+"""A SQL condition for audit entries that count as handling a project; hearing and rejecting an objection does not."""
 
 
 def took_part(project_id: int, person_id: int) -> bool:
-    """Whether somebody ever did anything about a project or a part of it, by the journal."""
+    """Return whether the audit trail shows that a person has ever handled the project."""
     query = select(JournalEntry.id).where(
         JournalEntry.about_id == project_id, JournalEntry.person_id == person_id, HAD_A_HAND
     )
@@ -338,7 +338,7 @@ def took_part(project_id: int, person_id: int) -> bool:
 
 
 def came_back(project_id: int) -> dict[int, Money]:
-    """By contract, what came back as not owed once the project was over: one statement."""
+    """Return the payments reversed as not owed after the project ended, summed by contract id."""
     query = select(PaymentRequest.contract_id, func.sum(PaymentRequest.amount)).where(
         PaymentRequest.project_id == project_id, PaymentRequest.kind.in_(("advance", "milestone")), not_owed()
     )
@@ -348,7 +348,7 @@ def came_back(project_id: int) -> dict[int, Money]:
 
 
 def given_back(project_id: int) -> dict[str, Money]:
-    """Where the remainder of a project went so far, by kind of account: one statement."""
+    """Return the unused money a project has returned so far, keyed by destination account kind."""
     return {row[0]: Money(_fen(row[1])) for row in db.session.execute(*_given_back(project_id))}
 
 

@@ -1,4 +1,4 @@
-"""X9: the contractor agrees with the drafted account or not; answered, and decided by somebody who took no part."""
+"""Commands for the contractor's review of the draft account, dispute resolution and penalty waivers (X9)."""
 
 from __future__ import annotations
 
@@ -49,14 +49,14 @@ WAIVED = N_("项目%(code)s“%(title)s”逾期%(days)d天，违约金由%(was)
 
 
 def agree(by: Actor, project: Project, now: datetime) -> None:
-    """The contractor agrees with the draft, or accepts the answer to what it said."""
+    """Record the contractor's agreement with the draft account, or with the answer to its dispute."""
     draft = _of_contractor(by, project, "agree", now)
     draft.replied_by = by.id
     _reply(by, project, draft, "agree", now)
 
 
 def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetime) -> None:
-    """The contractor disagrees: by what it is about, what is wrong in its own words."""
+    """Record the contractor's dispute of the draft account; `points` maps keys of `rules.POINTS` to its text."""
     draft = _of_contractor(by, project, "dispute", now)
     said_of = {about: text for about, text in points.items() if text.strip()}
     require(said_of, rules.NO_POINT)
@@ -72,7 +72,7 @@ def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetim
 def answer(
     by: Actor, project: Project, answers: Mapping[str, str], penalty: Money | None, now: datetime
 ) -> None:
-    """The officer answers each point; `penalty` is what is left of it, where the contractor is right about that."""
+    """Record the officer's answer to every disputed point; `penalty`, if given, is the reduced late penalty."""
     permit(by, "project.answer_account", project.place_id, project.path)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     require(by.id != draft.replied_by, refusals.OWN_WORK)
@@ -91,7 +91,7 @@ def answer(
 
 
 def insist(by: Actor, project: Project, text: str, now: datetime) -> None:
-    """The contractor does not accept the answer, and says why."""
+    """Record that the contractor rejects the answer, and refer the dispute for an independent decision."""
     draft = _of_contractor(by, project, "insist", now)
     require(text.strip(), refusals.REASON_NEEDED)
     draft.insisted = text
@@ -108,7 +108,10 @@ def decide(
     penalty: Money | None,
     now: datetime,
 ) -> None:
-    """Somebody who took no part ends it: what both sides agreed on at a meeting, or a decision."""
+    """Resolve an account dispute by a joint meeting or a ruling (`how`), optionally reducing the `penalty`.
+
+    Raises `Refused` if `by` has handled the project before or has a conflict of interest.
+    """
     permit(by, "project.decide_account", project.place_id, project.path)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
@@ -125,7 +128,7 @@ def decide(
 
 
 def waive_penalty(by: Actor, project: Project, stands: Money, reason: str, now: datetime) -> PenaltyWaiver:
-    """The officer lowers the penalty for delay, or waives it; the reason is public and the council is told."""
+    """Reduce the late penalty to `stands`, publish the reason, notify the council and return the waiver."""
     permit(by, "project.waive_penalty", project.place_id, project.path)
     return _lower(by, project, stands, reason, now)
 
@@ -174,7 +177,7 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
 
 
 def _of_contractor(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
-    """The draft, for whoever speaks for the contract's firm, when it is their turn to take `step`, in time."""
+    """Return the draft account; raise `Refused` unless `by` is the contractor and can still take `step` in time."""
     permit(by, "project.reply_account", project.place_id, project.path)
     parties.require_contractor(by, project)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
@@ -193,7 +196,7 @@ def _reply(
     holder: str = "",
     what: str = "",
 ) -> None:
-    """Take the step, pass the turn on with its own limit, and say so in public."""
+    """Apply a transition to the draft account, open the next task (`what`, for `holder`) if any, and publish it."""
     require(project.state == "settling", WRONG_STATE)
     for turn in ("reply_account", "answer_account", "decide_account"):
         waiting.complete_task(project, turn, now)
@@ -229,13 +232,16 @@ def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool
 
 
 def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
-    """Who of them need not stand aside from an office's turn: for an interest, or, to decide, for having taken part."""
+    """Return those of `person_ids` who may handle the dispute: no conflict and, to decide it, no earlier part."""
     apart = set(person_ids) - asked_queries.list_recused_people(project.id)
     return {one for one in apart if draft.state != "insisted" or not _took_part(project, draft, one)}
 
 
 def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """It is an office's turn: the officers who may take it are told, else the district, else who can appoint one."""
+    """Assign a disputed account to eligible officers, else to district staff, and notify them.
+
+    If no one is eligible, all of them and the administrators are asked for another appointee.
+    """
     held = people.holders(project.path, now, ("officer", "district", "admin"))
     told, letter = {h.person_id for h in held}, ACCOUNT_NOBODY
     for role in ("officer", "district"):

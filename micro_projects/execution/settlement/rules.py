@@ -1,4 +1,4 @@
-"""How late work was and what that costs, how the final account is agreed on, and how a project ends early: pure."""
+"""Pure rules for delay penalties, the review of the final account and termination."""
 
 from __future__ import annotations
 
@@ -12,41 +12,42 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.state_machine import Machine, step
 
-# -- delay -------------------------------------------------------------------------------------------------
+# Delay
 
 
 @dataclass(frozen=True, slots=True)
 class Delay:
-    """How late the work is, or was, and what the contract says that costs."""
+    """The dates from which a contract's days of delay are counted."""
 
     signed: date
-    """The last day as signed."""
+    """The end date as signed."""
     last: date
-    """The last day now: variations in effect and suspensions move it."""
+    """The current end date, after variations and pauses."""
     until: date
-    """The day counted to: when what passed was shown as finished; else today, or the day on which work stopped."""
+    """The day counted up to: completion, otherwise the start of the current pause or today."""
     finished: bool
 
     @property
     def days(self) -> int:
-        """Days late, never below nothing."""
+        """The number of days late; zero if on time."""
         return max(0, (self.until - self.last).days)
 
 
 class Showing(NamedTuple):
-    """One acceptance, for the question when the work was finished."""
+    """A summary of one acceptance, used to determine when the work was completed."""
 
     confirmed: bool
     at: datetime
-    """When it was asked for, or the last of its faults was shown as mended."""
+    """When acceptance was requested or, if later, when the last fault was reported rectified."""
     failing: bool
-    """Whether something is still to be mended."""
+    """Whether an item still awaits rectification."""
 
 
 def shown_at(showings: Sequence[Showing]) -> datetime | None:
-    """When what passed was shown: by the first acceptance that was confirmed; by the newest while it may still pass.
+    """Return the completion time from the first confirmed acceptance, else from the latest one if no item is
+    failing.
 
-    None while the contractor has to do something. `showings` are in order.
+    Returns None while the contractor still has work to do. `showings` must be oldest first.
     """
     for one in showings:
         if one.confirmed:
@@ -56,23 +57,23 @@ def shown_at(showings: Sequence[Showing]) -> datetime | None:
 
 
 def penalty(contract: Money, daily: int, most: int, days: int) -> Money:
-    """The penalty of so many days late; `daily` and `most` are basis points of the contract's amount."""
+    """Return the penalty for `days` of delay; the `daily` rate and the cap `most` are basis points of `contract`."""
     return contract * Fraction(min(daily * days, most), 10_000)
 
 
 def last_part(contract: Money, daily: int, most: int) -> Money:
-    """What stays unpaid until the acceptance has passed, so that a penalty still lowers what is paid."""
+    """Return the amount to hold back until acceptance: the maximum penalty, or zero without a daily rate."""
     return contract * Fraction(most, 10_000) if daily else ZERO
 
 
-# -- the final account -------------------------------------------------------------------------------------
+# The final account
 
 DRAFT = Machine(
     "settlement_draft",
     (
         step("drafted", "agree", "agreed", "contractor", "X9"),
         step("drafted", "dispute", "disputed", "contractor", "X9"),
-        # silence agrees to nothing: finance says that there was none, and settles by the draft
+        # Silence is not agreement: finance records the lack of a response and settles by the draft.
         step("drafted", "stand", "unanswered", "finance", "X9"),
         step("disputed", "answer", "answered", "officer district", "X9"),
         step("answered", "agree", "agreed", "contractor", "X9"),
@@ -93,37 +94,37 @@ DRAFT_STATES = {
 }
 assert DRAFT.states == set(DRAFT_STATES)
 SILENT = ("drafted", "answered")
-"""States in which the contractor's silence, once the limit is over, leaves the account as it is."""
+"""States that await the contractor; if it misses the deadline, the draft applies unchanged."""
 TURNS = {
     "drafted": ("reply_account", "contractor"),
     "disputed": ("answer_account", "officer"),
     "answered": ("reply_account", "contractor"),
     "insisted": ("decide_account", "officer"),
 }
-"""What a draft waits for, and on whom."""
+"""The (task, holder) that each open draft state waits for."""
 POINTS = {
     "delay": N_("逾期天数或违约金"),
     "work": N_("核实的工作或金额"),
     "other": N_("其他"),
 }
-"""What a contractor may disagree about."""
+"""Labels for the topics a contractor may dispute."""
 DECIDED = {"meeting": N_("三方当面商定"), "decision": N_("街道裁定")}
-"""How a disagreement ends that the answer did not end."""
+"""Labels for the ways in which an escalated dispute is resolved."""
 
 
 def reply_days(settle_days: int) -> int:
-    """Each turn takes half of the pack's time for settling: the contractor's, then the sub-district's."""
+    """Return the working days allowed for each response: half the settlement period, at least one."""
     return max(1, settle_days // 2)
 
 
-# -- an end before the end ---------------------------------------------------------------------------------
+# Termination
 
 FAULTS = {
     "contractor": N_("承接单位的责任"),
     "community": N_("街道或社区的责任"),
     "nobody": N_("谁都没有责任"),
 }
-"""Why a project is terminated, for the contractors' register."""
+"""Labels for who is at fault in a termination or replacement."""
 
 NO_REPLACEMENT = Refusal("no_replacement", N_("没有等您决定的更换。"), N_("可能已经有人决定了，请看项目页。"))
 STILL_HEARING = Refusal(

@@ -1,4 +1,4 @@
-"""X9: the final account as everybody sees it, and each turn of agreeing on it."""
+"""Views for the public final account and each step of its review (X9)."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @bp.get("/projects/<code>/account")
 @allow("project.read")
 def account(code: str) -> Any:
-    """What was resolved, contracted, varied, verified, paid, lost by delay; what goes back."""
+    """Show a project's final account: amounts, penalty, remainder and the state of any dispute."""
     by = get_actor_or_none()
     whole = page_queries.load_project_page(code, by.id if by else 0)
     project = whole.project
@@ -62,7 +62,7 @@ def _account(code: str) -> str:
 @bp.route("/projects/<code>/account/agree", methods=["GET", "POST"])
 @allow("project.reply_account")
 def agree(code: str) -> Any:
-    """The contractor agrees: to the sums, and the answers, that its page showed."""
+    """Show and handle the contractor's agreement with the draft account; it fails if the figures have changed."""
     project, form = queries.project(code), Confirm()
     require_theirs(project, "project.reply_account")
     points = settlement_queries.drafted(project.id)[1]
@@ -77,7 +77,8 @@ def agree(code: str) -> Any:
         )
 
     def do(at: datetime) -> None:
-        if (there := _to_agree(project, at))[0] in rules.SILENT:  # else the act says why not
+        # Otherwise the command reports why it is not possible.
+        if (there := _to_agree(project, at))[0] in rules.SILENT:
             require_unchanged(str(there))
         actions.agree(get_actor(), project, at)
 
@@ -98,7 +99,7 @@ def agree(code: str) -> Any:
 
 
 def _to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
-    """Where the draft stands, what the firm gets in all, and the penalty."""
+    """Return the draft's state, the total due to the contractor and the penalty."""
     draft, contract = settlement_queries.draft(project.id), parties.contract_in_force(project)
     penalty = claims.penalty_taken(contract, at).stands
     return draft.state if draft else "", settlement_queries.plan(contract.id).whole - penalty, penalty
@@ -107,7 +108,7 @@ def _to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
 @bp.route("/projects/<code>/account/dispute", methods=["GET", "POST"])
 @allow("project.reply_account")
 def dispute(code: str) -> Any:
-    """The contractor disagrees."""
+    """Show and handle the contractor's form for disputing the draft account."""
     project, form = queries.project(code), forms.Dispute()
     return handle_project_form(
         project,
@@ -125,7 +126,7 @@ def dispute(code: str) -> Any:
 @bp.route("/projects/<code>/account/answer", methods=["GET", "POST"])
 @allow("project.answer_account")
 def answer_account(code: str) -> Any:
-    """The officer answers each point."""
+    """Show and handle the officer's form for answering each disputed point."""
     project, form = queries.project(code), forms.Answers()
     points = settlement_queries.drafted(project.id)[1]
     for about in rules.POINTS.keys() - {p.about for p in points}:
@@ -153,7 +154,7 @@ def answer_account(code: str) -> Any:
 @bp.route("/projects/<code>/account/insist", methods=["GET", "POST"])
 @allow("project.reply_account")
 def insist(code: str) -> Any:
-    """The contractor does not accept the answer."""
+    """Show and handle the contractor's form for rejecting the answer to its dispute."""
     project, form = queries.project(code), forms.Insist()
     return handle_project_form(
         project,
@@ -171,7 +172,7 @@ def insist(code: str) -> Any:
 @bp.route("/projects/<code>/account/decide", methods=["GET", "POST"])
 @allow("project.decide_account")
 def decide(code: str) -> Any:
-    """Somebody who took no part ends it."""
+    """Show and handle the form in which an uninvolved official resolves the account dispute."""
     project, form = queries.project(code), forms.Decide()
     draft, points = settlement_queries.drafted(project.id)
     between(form.met_on, min(project.state_since, (draft or project).state_since), now())
@@ -199,7 +200,7 @@ def decide(code: str) -> Any:
 @bp.route("/projects/<code>/account/waive", methods=["GET", "POST"])
 @allow("project.waive_penalty")
 def waive_penalty(code: str) -> Any:
-    """The officer lowers the penalty for delay."""
+    """Show and handle the officer's form for reducing or waiving the late penalty."""
     project, form = queries.project(code), forms.Waive()
     return handle_project_form(
         project,

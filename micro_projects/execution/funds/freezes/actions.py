@@ -1,4 +1,4 @@
-"""A court or an audit stops money: the district records the order, finance confirms it; lifted the same way."""
+"""Commands to freeze and unfreeze funds: the district records the order and finance confirms it."""
 
 from __future__ import annotations
 
@@ -41,7 +41,10 @@ THAWED = {
 
 
 def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, now: datetime) -> MoneyFreeze:
-    """The district records the order: whose money, on what ground. Nothing is stopped yet."""
+    """Record and return an order to freeze the funds of `owner`, the cycle or one of its projects.
+
+    The freeze has no effect until it is confirmed.
+    """
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(owner.id == cycle.id or owner.cycle_id == cycle.id, freeze_rules.NO_OWNER)
     require(document.strip(), rules.GROUNDS_NEEDED)
@@ -70,7 +73,7 @@ def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, 
 
 
 def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """Finance checked the order: from now on nothing leaves those accounts, and everybody reads why."""
+    """Confirm and publish a recorded freeze; from then on no money can leave the affected accounts."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "confirm")
     second = offices.second(by, cycle.path, "district", row.asked_by)
@@ -80,7 +83,7 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """The order was recorded wrongly: nothing is stopped."""
+    """Reject a wrongly recorded freeze and notify the person who recorded it."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     journal.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
     words = build_message(notifications.FREEZE_DECLINED, document=row.document)
@@ -88,7 +91,7 @@ def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 
 def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: datetime) -> None:
-    """The district records the paper that lifts it."""
+    """Record the document that lifts a freeze; the funds stay frozen until it is confirmed."""
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(document.strip(), rules.GROUNDS_NEEDED)
     freeze_rules.MACHINE.target(row.state, "ask_thaw")
@@ -97,7 +100,7 @@ def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: date
 
 
 def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """Finance checked that paper: the money moves again."""
+    """Confirm and publish the lifting of a freeze, and release a voided round's budget if it was held up."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
     second = offices.second(by, cycle.path, "district", row.thaw_asked_by or 0)
@@ -110,7 +113,7 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 
 def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """That paper lifts nothing: the money stays frozen."""
+    """Reject a request to lift a freeze and notify the requester; the funds stay frozen."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "keep")
     words = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)

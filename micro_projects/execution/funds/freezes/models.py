@@ -1,4 +1,4 @@
-"""Frozen money: whose, on what ground, by which two people; while it is in force nothing leaves those accounts."""
+"""The freeze model, and the trigger that stops money from leaving frozen accounts."""
 
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from micro_projects.extensions import Base
 
 
 class MoneyFreeze(HasState, Base):
-    """A cycle's money, all its projects' included, or one project's, stopped by a court or an audit (依法冻结)."""
+    """A court or audit freeze (依法冻结) on one project's funds, or on a cycle's including all its projects."""
 
     __tablename__ = "money_freeze"
     __table_args__ = (
@@ -42,18 +42,18 @@ class MoneyFreeze(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
     number: Mapped[int]
-    """Counted within the cycle, from 1."""
+    """Sequential within the cycle, from 1."""
     owner_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
-    """The cycle, or the project whose money it is."""
+    """The cycle or project whose funds are frozen."""
     ground: Mapped[str]
     document: Mapped[str]
-    """The number of the order."""
+    """The reference number of the order."""
     asked_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     asked_at: Mapped[datetime]
     confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     confirmed_at: Mapped[datetime | None]
     thaw_document: Mapped[str]
-    """The number of the paper that lifts it; empty while nobody asked for that."""
+    """The reference number of the document lifting the freeze; empty until that is requested."""
     thaw_asked_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     thawed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
 
@@ -70,7 +70,7 @@ add_check_trigger(
         "OR NEW.confirmed_by <> OLD.confirmed_by"
     ),
 )
-# Frozen money stays where it is; what comes in from outside may still come.
+# Money cannot leave a frozen account, but may still arrive from outside.
 add_check_trigger(
     "posting_frozen",
     "posting",

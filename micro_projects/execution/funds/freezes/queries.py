@@ -1,4 +1,4 @@
-"""Reading what is frozen."""
+"""Queries for freezes of funds."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 class Frozen(NamedTuple):
-    """A freeze with whose money it is: a cycle's or a project's code."""
+    """A freeze with the kind and code of the cycle or project it applies to."""
 
     freeze: MoneyFreeze
     kind: str
@@ -26,7 +26,7 @@ class Frozen(NamedTuple):
 
 
 def of_cycle(cycle_id: int) -> Sequence[Frozen]:
-    """Everything of a cycle that a court or an audit stopped or stops, newest first."""
+    """Return a cycle's freezes except declined ones, newest first."""
     return [Frozen(*row) for row in db.session.execute(*_of_cycle(cycle_id))]
 
 
@@ -41,7 +41,7 @@ def _of_cycle(cycle_id: int) -> Select[MoneyFreeze, str, str]:
 
 
 def one(cycle_id: int, number: int) -> Frozen:
-    """One of them; refused (404) when there is none."""
+    """Return a cycle's freeze by number. Raises `Refused` (404) if there is none."""
     query = (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.owner_id)
@@ -52,19 +52,19 @@ def one(cycle_id: int, number: int) -> Frozen:
 
 
 def in_force(*owner_ids: Any) -> ColumnElement[bool]:
-    """The condition that one of these owners' money is frozen, as part of a larger statement."""
+    """Return a SQL condition that the funds of any of these cycles or projects are frozen."""
     query = select(MoneyFreeze.id).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state.in_(IN_FORCE))
     return query.exists()
 
 
 def was_in_force(at: Any, *owner_ids: Any) -> ColumnElement[bool]:
-    """The condition that it was frozen at an instant, and thawed since."""
+    """Return a SQL condition that these owners' funds were under a freeze at `at` that has since been lifted."""
     query = select(MoneyFreeze.id).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state == "thawed")
     return query.where(MoneyFreeze.confirmed_at < at, MoneyFreeze.state_since >= at).exists()
 
 
 def over(*owner_ids: int) -> Sequence[MoneyFreeze]:
-    """What stops the money of any of these owners now."""
+    """Return the freezes in force on any of these cycles or projects, oldest first."""
     return db.session.scalars(*_over(owner_ids)).all()
 
 
@@ -75,7 +75,7 @@ def _over(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
 
 
 def is_known(owner_id: int, document: str) -> bool:
-    """Whether that order was recorded for that money already."""
+    """Return whether a pending or active freeze with this document number exists for the owner."""
     query = select(MoneyFreeze.document).where(
         MoneyFreeze.owner_id == owner_id, MoneyFreeze.state.in_((*IN_FORCE, "asked"))
     )
@@ -83,13 +83,13 @@ def is_known(owner_id: int, document: str) -> bool:
 
 
 def next_number(cycle_id: int) -> int:
-    """The number of a cycle's next one."""
+    """Return the number for a cycle's next freeze."""
     query = select(func.max(MoneyFreeze.number)).where(MoneyFreeze.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 class Waiting(NamedTuple):
-    """A freeze or a thaw that waits for the second office."""
+    """A freeze or unfreeze awaiting confirmation, with its cycle's code, path and year."""
 
     freeze: MoneyFreeze
     code: str
@@ -98,7 +98,7 @@ class Waiting(NamedTuple):
 
 
 def waiting() -> Sequence[Waiting]:
-    """All that wait, oldest first."""
+    """Return all freezes and unfreezes awaiting confirmation, oldest first."""
     return [Waiting(*row) for row in db.session.execute(*_waiting())]
 
 

@@ -1,4 +1,4 @@
-"""Money a court or an audit stops (依法冻结): asked by the district, confirmed by finance, lifted likewise. Pure."""
+"""The state machine, labels and errors for freezes of funds (依法冻结)."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ STATES = {
     "declined": N_("没有冻结"),
 }
 IN_FORCE = ("frozen", "thaw_asked")
-"""States in which the money does not move."""
+"""States in which the funds are frozen."""
 WAITING = ("asked", "thaw_asked")
-"""States that wait for the second office."""
+"""States that await confirmation by the second department."""
 GROUNDS = {"court": N_("人民法院的裁定"), "audit": N_("审计机关的决定")}
 
 FROZEN = Refusal(

@@ -1,4 +1,4 @@
-"""Money that a court or an audit stopped: recorded by the district, confirmed by finance, lifted the same way."""
+"""Views to record, confirm and lift freezes of funds."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from micro_projects.web.preview import publish
 @bp.route("/c/<place>/<int:year>/money/freezes/new", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
 def new_freeze(place: str, year: int) -> Any:
-    """Record an order to stop a cycle's or a project's money."""
+    """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     whole = _("%(year)d年的全部资金，包括各个项目的", year=year)
@@ -57,7 +57,7 @@ def new_freeze(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/money/freezes/<int:number>")
 @allow("funds.read")
 def freeze(place: str, year: int, number: int) -> Any:
-    """One freeze; before it is confirmed for the two offices only."""
+    """Show a freeze; until it is confirmed, only district and finance staff can see it."""
     community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     row, kind, code = queries.one(cycle.id, number)
     works = may(who, "funds.confirm_freeze", cycle.place_id, cycle.path)
@@ -87,7 +87,7 @@ def _confirms(who: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
 @bp.route("/c/<place>/<int:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
 def ask_thaw(place: str, year: int, number: int) -> Any:
-    """Record the paper that lifts it."""
+    """Show and handle the form for recording the document that lifts a freeze."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskThaw()
     row = queries.one(cycle.id, number).freeze
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
@@ -113,7 +113,7 @@ STEPS: dict[str, Callable[[Actor, Cycle, MoneyFreeze, datetime], None]] = {
 @bp.post("/c/<place>/<int:year>/money/freezes/<int:number>/<any(confirm, decline, keep, lift):step>")
 @allow("funds.confirm_freeze")
 def decide_freeze(place: str, year: int, number: int, step: str) -> Any:
-    """The second office confirms what the district recorded, or sends it back."""
+    """Confirm or reject a recorded freeze or its lifting, according to `step`, and redirect back."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
         row = queries.one(cycle.id, number).freeze

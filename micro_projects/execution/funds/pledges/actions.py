@@ -1,4 +1,4 @@
-"""Money beside the public's: agreed first, then what really arrived; what is not needed goes back in proportion."""
+"""Commands to record pledges and received contributions, and to refund unused money proportionally."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ ARRIVED = N_("项目%(code)s收到公共资金以外的出资%(amount)s（第%(n
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """What was agreed: `party` is a key of `PARTIES`, `name` how whoever pays is shown."""
+    """The terms of a pledge. `party` is a key of `PARTIES`; `name` is the contributor's public name."""
 
     party: str
     name: str
@@ -45,7 +45,7 @@ class Terms:
 
 
 def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge:
-    """Somebody will pay towards a project: who, how much, on what condition, by which agreement."""
+    """Record, publish and return a pledge to contribute to a project that has no contract yet."""
     permit(by, "funds.agree", project.place_id, project.path)
     require_unsigned(project)
     require(terms.amount > ZERO, rules.NOTHING_TO_MOVE)
@@ -73,12 +73,12 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
 
 
 def require_unsigned(project: SubjectRow) -> None:
-    """Refuse once the contract is signed: then nothing lies in the project's `committed` any more."""
+    """Raise `Refused` if the project has no committed money left, as after signing or termination."""
     require(ledger.balance(project.id, "committed") > ZERO, pledge_rules.SIGNED)
 
 
 def _whose(row: Pledge) -> dict[str, Any]:
-    """A pledge in facts; a natural person's name is a part by itself."""
+    """Return the log facts identifying a pledge; an individual's name is marked so that it can be redacted."""
     name = mark_person_name(row.name_told) if row.party == "person" else row.name
     return {"name": name, "number": row.number, "party": row.party}
 
@@ -101,7 +101,7 @@ def _ref(project: SubjectRow) -> Subject:
 
 
 def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime) -> None:
-    """An agreement falls before any money arrived."""
+    """Cancel a pledge and publish the reason. Raises `Refused` if money has already been received."""
     permit(by, "funds.agree", project.place_id, project.path)
     row, arrived, _ = queries.one(project.id, number)
     require(row.ended_at is None, pledge_rules.ENDED)
@@ -117,7 +117,10 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
 def contribute(
     by: Actor, project: SubjectRow, number: int, amount: Money, reference: str, now: datetime
 ) -> None:
-    """Finance records what really arrived of a pledge, before the contract is signed; several times if need be."""
+    """Post money received under a pledge, before the contract is signed; instalments are allowed.
+
+    Raises `Refused` if it exceeds the pledge or repeats a recorded amount and bank reference.
+    """
     permit(by, "funds.contribute", project.place_id, project.path)
     require_unsigned(project)
     row, arrived, _ = queries.one(project.id, number)
@@ -142,12 +145,13 @@ def _moved(pledge_id: int, act: str, amount: Money, reference: str, now: datetim
 def back(
     project: SubjectRow, act: str, amounts: Sequence[tuple[str, Money]], now: datetime
 ) -> tuple[list[Move], dict[str, Any]]:
-    """What a project does not need, by account, back to its sources: the pool, and each pledge (`rules.split`).
+    """Split a project's unused money between the pool and its contributors, and record each pledge's refund.
 
-    The weights are what each source has in the project now. Besides the moves what a disclosure says of them.
+    `amounts` are (account kind, amount) pairs; shares follow what each source has in the project now. Returns the
+    ledger moves, which the caller must post, and the facts to publish.
     """
     pledged = [p for p in queries.of_project(project.id) if p.balance]
-    if pledged and act in ("contract", "terminate"):  # after these a contribution is struck no more
+    if pledged and act in ("contract", "terminate"):  # A contribution can no longer be reversed after these.
         number = doubted(project)
         require(number is None, OPEN, number=number)
     public = max(Money.sum(ledger.balances(project.id).values()), ZERO)

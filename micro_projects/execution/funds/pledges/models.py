@@ -1,4 +1,4 @@
-"""Pledges to a project, and each movement of their money: arrived, or given back."""
+"""Models for pledges to projects and the receipts and refunds under them."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class Pledge(Base):
-    """What somebody agreed to pay towards a project beside public money (出资约定)."""
+    """An agreement to contribute to a project in addition to public money (出资约定)."""
 
     __tablename__ = "pledge"
     __table_args__ = (
@@ -27,16 +27,16 @@ class Pledge(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
     number: Mapped[int]
-    """Counted within the project, from 1."""
+    """Sequential within the project, from 1."""
     party: Mapped[str]
     """A key of `rules.PARTIES`."""
     name: Mapped[str] = mapped_column()
-    """An organisation's name; a person as they chose to be shown. Who it is stands in the agreement on paper."""
+    """An organisation's name or a person's chosen public name; identities are only in the paper agreement."""
     amount: Mapped[Money]
     condition: Mapped[str]
-    """On what condition it is paid; empty: on none."""
+    """The contributor's condition; empty if there is none."""
     document: Mapped[str]
-    """The number of the agreement."""
+    """The agreement's reference number."""
     agreed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     agreed_at: Mapped[datetime] = mapped_column()
     ended_at: Mapped[datetime | None]
@@ -47,7 +47,7 @@ class Pledge(Base):
 
 
 class PledgeMove(Base):
-    """One movement of a pledge's money (出资进出); the posting of the same act names it."""
+    """A receipt or refund under a pledge (出资进出); it is the voucher of the matching posting."""
 
     __tablename__ = "pledge_move"
     __table_args__ = (
@@ -58,10 +58,10 @@ class PledgeMove(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     pledge_id: Mapped[int] = mapped_column(ForeignKey("pledge.id"))
     act: Mapped[str]
-    """``contribute``: it arrived. Any other act of the ledger: what the project did not need went back."""
+    """`contribute` for a receipt; for a refund, the kind of ledger transaction that caused it."""
     amount: Mapped[Money]
     reference: Mapped[str]
-    """The bank's number of what arrived."""
+    """The bank reference of a receipt."""
     at: Mapped[datetime]
 
 
@@ -79,7 +79,7 @@ add_check_trigger(
         f"OR EXISTS (SELECT 1 FROM pledge_move m WHERE m.pledge_id = NEW.id AND {unstruck('m')})"
     ),
 )
-# Never more than was agreed comes in, never more than came in goes back. What was struck never moved.
+# Receipts may not exceed the pledge, nor refunds the receipts. Reversed movements do not count.
 add_check_trigger(
     "pledge_move_in",
     "pledge_move",
@@ -102,7 +102,8 @@ add_check_trigger(
         f"AND {unstruck('m')})"
     ),
 )
-# Whose money it is that comes in or goes back is known of every fen; a counter-entry names the posting that says it.
+# Every posting on the `contributed` account needs a pledge movement; a reversal refers to the original
+# posting.
 add_check_trigger(
     "posting_pledged",
     "posting",
@@ -114,7 +115,7 @@ add_check_trigger(
         "AND p.project_id = NEW.subject_id)"
     ),
 )
-# Before the contract the project's money lies in `committed`; signing empties it.
+# Contributions are accepted only before the contract, while the project's `committed` account has money.
 add_check_trigger(
     "posting_before_contract",
     "posting",

@@ -1,4 +1,4 @@
-"""Reading pledges and what became of their money."""
+"""Queries for pledges and their receipts and refunds."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 
 STANDS = unstruck(PledgeMove.act, PledgeMove.id)
-"""Of a `PledgeMove` in a query: no counter-entry took it back."""
+"""A SQL condition that a `PledgeMove` has not been reversed."""
 
 
 class Pledged(NamedTuple):
-    """A pledge with what arrived of it and what went back."""
+    """A pledge with the totals received and refunded."""
 
     pledge: Pledge
     arrived: Money
@@ -30,17 +30,17 @@ class Pledged(NamedTuple):
 
     @property
     def balance(self) -> Money:
-        """What of it is in the project."""
+        """The amount received and not refunded."""
         return self.arrived - self.back
 
     @property
     def held(self) -> Money:
-        """`balance`, as released programs call it."""
+        """Alias of `balance`, for backward compatibility."""
         return self.balance
 
 
 def of_project(project_id: int) -> Sequence[Pledged]:
-    """A project's pledges in order, with their money: one statement."""
+    """Return a project's pledges by number, with the totals received and refunded."""
     rows = [
         (row[0], _money(row[1]), _money(row[2]))
         for row in db.session.execute(*_select_of_project(project_id))
@@ -67,34 +67,34 @@ def _money(value: object) -> Money:
 
 
 def contributed(project_id: Any) -> ScalarSelect[Any]:
-    """What arrived for a project beside public money, as part of a larger statement."""
+    """Return a subquery summing the contributions a project has received."""
     arrived = select(func.sum(PledgeMove.amount)).join(Pledge, Pledge.id == PledgeMove.pledge_id)
     arrived = arrived.where(Pledge.project_id == project_id, PledgeMove.act == "contribute", STANDS)
     return arrived.scalar_subquery()
 
 
 def one(project_id: int, number: int) -> Pledged:
-    """One pledge; refused (404) when there is none."""
+    """Return a project's pledge by number, with its totals. Raises `Refused` (404) if there is none."""
     return require_found(
         next((p for p in of_project(project_id) if p.pledge.number == number), None), NO_PLEDGE
     )
 
 
 def has_arrived(pledge_id: int, amount: Money, reference: str) -> bool:
-    """Whether that sum was recorded for a pledge under that number of the bank."""
+    """Return whether a receipt with this amount and bank reference is already recorded for the pledge."""
     query = select(PledgeMove.reference).where(PledgeMove.pledge_id == pledge_id, STANDS)
     same = query.where(PledgeMove.act == "contribute", PledgeMove.amount == amount)
     return bank_reference(reference) in map(bank_reference, db.session.scalars(same).all())
 
 
 def project(code: str) -> SubjectRow:
-    """The project of that code; refused (404) when there is none."""
+    """Return the subject row of the project with this code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == "project", SubjectRow.code == code)
     return require_found(db.session.scalar(query), NO_PROJECT)
 
 
 def next_number(project_id: int) -> int:
-    """The number of a project's next pledge."""
+    """Return the number for a project's next pledge."""
     return (
         db.session.scalar(select(func.max(Pledge.number)).where(Pledge.project_id == project_id)) or 0
     ) + 1

@@ -1,4 +1,4 @@
-"""What partners and residents pay beside public money: agreed first (出资约定), then what really arrives. Pure."""
+"""Contributor kinds and errors for pledges (出资约定)."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ PARTIES = {
     "residents": N_("居民共同出资"),
     "person": N_("个人"),
 }
-"""Who can pay beside the public."""
+"""Labels for the kinds of contributor."""
 
 SIGNED = Refusal(
     "contract_signed",

@@ -1,4 +1,4 @@
-"""Whose money a project is built with: the public's, and what partners and residents agreed to pay."""
+"""Views for a project's funding sources, pledges and received contributions."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.forms import Form
 @bp.get("/projects/<code>/sources")
 @allow("funds.read")
 def sources(code: str) -> Any:
-    """Who pays for a project, how much of it arrived, and what went back."""
+    """Show a project's funding sources: public money, pledges, receipts and refunds."""
     project = queries.project(code)
     balances, pledged, who = ledger.balances(project.id), queries.of_project(project.id), get_actor_or_none()
     unsigned = balances.get("committed", ZERO) > ZERO
@@ -70,7 +70,7 @@ def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime]
 @bp.route("/projects/<code>/sources/new", methods=["GET", "POST"])
 @allow("funds.agree")
 def new_pledge(code: str) -> Any:
-    """Somebody agreed to pay."""
+    """Show and handle the form for recording a pledge."""
     form = AgreePledge()
 
     def do(project: SubjectRow, now: datetime) -> None:
@@ -93,7 +93,7 @@ def new_pledge(code: str) -> Any:
 @bp.route("/projects/<code>/sources/<int:number>/arrived", methods=["GET", "POST"])
 @allow("funds.contribute")
 def contribute(code: str, number: int) -> Any:
-    """Money of a pledge arrived."""
+    """Show and handle the form for recording money received under a pledge."""
     form = RecordContribution()
 
     def do(project: SubjectRow, now: datetime) -> None:
@@ -114,7 +114,7 @@ def contribute(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/sources/<int:number>/end", methods=["GET", "POST"])
 @allow("funds.agree")
 def end_pledge(code: str, number: int) -> Any:
-    """A pledge falls before any money arrived."""
+    """Show and handle the form for cancelling a pledge under which nothing was received."""
     form = Because()
 
     def do(project: SubjectRow, now: datetime) -> None:

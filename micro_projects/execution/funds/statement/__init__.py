@@ -1,1 +1,5 @@
-"""The ends of months and years."""
+"""Monthly and annual financial statements and the year-end closing.
+
+Owns statement totals, closed periods and carry-over between cycles. Start with `adding_up.py`, then
+`closing_actions.py`.
+"""

@@ -1,4 +1,4 @@
-"""A cycle's statement, added up from its postings alone: what came in, where it is, what each project used. Pure."""
+"""Pure calculation of a cycle's financial statement from its postings."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SO
 
 
 class Moved(NamedTuple):
-    """All postings of one act from one kind of account to another, about one subject. In fen."""
+    """The total in fen of a subject's postings of one kind between two account kinds."""
 
     subject: str
-    """``project:FT-LH-2026-001``."""
+    """For example `project:FT-LH-2026-001`."""
     act: str
     gives: str
     receives: str
@@ -23,38 +23,38 @@ class Moved(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class OfProject:
-    """What a project was given, and where it went: `public` + `others` = `paid` + `retention` + `back` + `balance`."""
+    """A project's totals in fen: `public` + `others` = `paid` + `retention` + `back` + `balance`."""
 
     code: str
     public: int
-    """Resolved, and added by variations."""
+    """Public money approved, plus variations."""
     others: int
-    """From partners and residents."""
+    """Contributions from organisations and residents."""
     paid: int
     retention: int
     back: int
-    """To the pool and to those who contributed."""
+    """Returned to the pool or to contributors."""
 
     @property
     def balance(self) -> int:
-        """What is neither paid nor given back yet."""
+        """The fen not yet paid, retained or returned."""
         return self.public + self.others - self.paid - self.retention - self.back
 
-    held = balance  # as released programs call it
+    held = balance  # Alias for backward compatibility.
 
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """Everything in fen."""
+    """A cycle's financial statement; all amounts are in fen."""
 
     by_act: Sequence[tuple[str, str, str, int]]
-    """Act, which account gives, which receives, how much: in the order of `FLOWS`."""
+    """(transaction kind, source, destination, total), in the order of `FLOWS`."""
     projects: Sequence[OfProject]
     balances: dict[str, int]
-    """What each kind of account holds; a source what came from it, below zero."""
+    """Balances by account kind; those of source accounts are negative."""
 
     def told(self) -> dict[str, Any]:
-        """As it is disclosed."""
+        """Return the statement as facts for the public log."""
         return {
             "balances": {kind: fen for kind, fen in self.balances.items() if fen},
             "by_act": [
@@ -75,15 +75,15 @@ class Statement:
         }
 
     def came_in(self) -> list[tuple[str, str, int]]:
-        """Act, source, how much."""
+        """Return (transaction kind, source account, fen) for each kind of income, net of reversals."""
         return [(act, gives, fen) for act, gives, _, fen in self._standing() if gives in SOURCES]
 
     def given_back(self) -> int:
-        """What went back to those who contributed."""
+        """Return the total refunded to contributors, in fen."""
         return sum(fen for _, _, receives, fen in self._standing() if receives in SOURCES)
 
     def _standing(self) -> list[tuple[str, str, str, int]]:
-        """`by_act` without what was struck, and without its counter-entries."""
+        """Return `by_act` with reversed postings and their reversals netted out."""
         sums: Counter[tuple[str, str, str]] = Counter()
         for one in (_in_red(Moved("", *line)) for line in self.by_act):
             sums[one.act, one.gives, one.receives] += one.fen
@@ -91,13 +91,13 @@ class Statement:
 
 
 def _in_red(one: Moved) -> Moved:
-    """A counter-entry as what it takes back, below zero: that neither came in nor went back."""
+    """Convert a reversal into a negative amount of the flow it undoes; return other totals unchanged."""
     act = STRUCK.get((one.gives, one.receives)) if one.act == "strike" else None
     return Moved(one.subject, act, one.receives, one.gives, -one.fen) if act else one
 
 
 def add_up(moved: Iterable[Moved]) -> Statement:
-    """The statement of some postings."""
+    """Build a statement, with totals by flow, project and account, from summed postings."""
     acts: Counter[tuple[str, str, str]] = Counter()
     balances = dict.fromkeys(ACCOUNTS, 0)
     projects: dict[str, Counter[str]] = {}

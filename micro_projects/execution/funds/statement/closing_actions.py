@@ -1,4 +1,4 @@
-"""The ends of months and years: what is left is carried over or returned, and the statement is disclosed."""
+"""Commands to close months and years, carry over or return unused money and publish statements."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ LEFT = ("pool", "variation_reserve", "urgent_reserve")
 
 
 def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """C3: what is left is carried over by the pack's share, the rest returned; then the year is closed."""
+    """Close a cycle's year (C3): carry over the share set by its rules, return the rest and publish the statement."""
     left = {kind: queries.balance(cycle.id, kind) for kind in LEFT}
     whole = Money.sum(left.values())
     carried = cycle.pack.share(cycle.pack.carry_over, whole)
@@ -56,7 +56,7 @@ def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 
 def bring(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """What earlier years carried over comes into this one: at its opening, or at once when it runs already."""
+    """Post into an open cycle all money carried over from its community's earlier years and not yet received."""
     for one in closing_queries.waiting(cycle.place_id, cycle.year):
         words = build_message(BROUGHT, before=one.code, amount=one.amount, year=cycle.year)
         moves = [Move("brought", "pool", one.amount)]
@@ -65,7 +65,7 @@ def bring(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 
 def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, now: datetime) -> None:
-    """Every posting of a month, once more in one entry, with what each account holds. `since` is local."""
+    """Publish a month's postings and the current balances, and close the month. `since` is in local time."""
     permit(by, "funds.disclose_month", cycle.place_id, cycle.path)
     lines = queries.between(cycle.id, since, until)
     balances = queries.balances_by_kind(cycle.id)
@@ -95,7 +95,7 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
 
 
 def close_past_years(by: Actor, now: datetime) -> None:
-    """Disclose the statement of years that ended before years were closed."""
+    """Publish annual statements for cycles that ended before year-end closing was introduced."""
     for cycle in closing_queries.ended_open():
         _close_year(by, cycle, now)
 
@@ -103,7 +103,7 @@ def close_past_years(by: Actor, now: datetime) -> None:
 def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     since = closing_queries.first_posting(cycle.id)
     if since is None:
-        return  # no money ever came
+        return  # The cycle has no postings.
     made = add_up(closing_queries.moved(cycle.id))
     totals = compute_totals(made)
     words = build_message(

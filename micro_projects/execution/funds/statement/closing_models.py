@@ -1,4 +1,4 @@
-"""Months and years that are closed: their statement is in the log, and nothing is posted into them any more."""
+"""The model for closed months and years, and triggers that guard closed periods and carry-overs."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Closing(Base):
-    """A month (or the whole year) of a cycle's ledger that was closed (结账), with its disclosed statement."""
+    """A closed month or year of a cycle's ledger (结账), linked to its statement in the public log."""
 
     __tablename__ = "closing"
     __table_args__ = (
@@ -32,7 +32,7 @@ class Closing(Base):
     kind: Mapped[str]
     starts_at: Mapped[datetime]
     ends_at: Mapped[datetime]
-    """The first instant that is not in it."""
+    """The exclusive end of the period."""
     log_id: Mapped[int]
     index: Mapped[int]
 
@@ -44,7 +44,7 @@ add_check_trigger(
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM closing c WHERE c.cycle_id = NEW.cycle_id AND NEW.at < c.ends_at)",
 )
-# What is carried over comes into one later year of the same community, whole and once.
+# A carry-over must be received once, in full, by a later cycle of the same community.
 add_check_trigger(
     "posting_brought",
     "posting",

@@ -1,4 +1,4 @@
-"""Reading what is closed, what a statement adds up, and what waits to be brought into a later year."""
+"""Queries for closed periods, statement totals and pending carry-overs."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from micro_projects.kernel.money import Money
 
 
 class Closed(NamedTuple):
-    """A closing with the code of the log that holds its statement."""
+    """A closed period with the code of the log that contains its statement."""
 
     closing: Closing
     log: str
 
 
 def closings(cycle_id: int) -> Sequence[Closed]:
-    """What of a cycle is closed, newest first."""
+    """Return a cycle's closed months and year, newest first."""
     return [Closed(*row) for row in db.session.execute(*_closings(cycle_id))]
 
 
@@ -39,12 +39,12 @@ def _closings(cycle_id: int) -> Select[Closing, str]:
 
 
 def moved(cycle_id: int) -> list[Moved]:
-    """A cycle's postings by subject, act and accounts: one statement."""
+    """Return a cycle's postings summed by subject, transaction kind and accounts."""
     return moved_until(cycle_id, None)[0]
 
 
 def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], list[Moved]]:
-    """The same up to an instant, that included, and after it: still one statement."""
+    """Return a cycle's summed postings as two lists: up to and including `until`, and after it."""
     before: list[Moved] = []
     after: list[Moved] = []
     rows = db.session.execute(*_moved(cycle_id, until, whole=until is None))
@@ -81,12 +81,12 @@ def _fen(value: object) -> int:
 
 
 def first_posting(cycle_id: int) -> datetime | None:
-    """When a cycle's first money came in."""
+    """Return the time of a cycle's first posting, or None."""
     return db.session.scalar(select(func.min(Posting.at)).where(Posting.cycle_id == cycle_id))
 
 
 def project_ids(cycle_id: int) -> dict[str, int]:
-    """A cycle's projects: code → id."""
+    """Return the ids of a cycle's projects, keyed by code."""
     return {row[0]: row[1] for row in db.session.execute(*_project_ids(cycle_id))}
 
 
@@ -99,7 +99,7 @@ def _project_ids(cycle_id: int) -> Select[str, int]:
 
 
 class Carried(NamedTuple):
-    """What an ended cycle carried over and no later one has brought in yet."""
+    """Money carried over by an ended cycle that no later cycle has received yet."""
 
     cycle_id: int
     code: str
@@ -107,7 +107,7 @@ class Carried(NamedTuple):
 
 
 def waiting(place_id: int, before: int) -> Sequence[Carried]:
-    """What waits of a community's years before a year."""
+    """Return a community's pending carry-overs from cycles earlier than the year `before`."""
     brought = get_alias(Posting, "brought")
     taken = select(brought.id).where(brought.act == "bring", brought.voucher_id == LedgerAccount.cycle_id)
     query = (
@@ -127,14 +127,14 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
 
 
 def ended_open() -> Sequence[Cycle]:
-    """Cycles that ended, and whose year is not closed."""
+    """Return the ended cycles whose year has not been closed."""
     closed = select(Closing.cycle_id).where(Closing.kind == inline_literal("year"))
     query = select(Cycle).where(Cycle.state == "ended", Cycle.id.not_in(closed))
     return db.session.scalars(query.order_by(Cycle.year, Cycle.id)).all()
 
 
 def running_after(place_id: int, year: int) -> Cycle | None:
-    """The community's next cycle after a year that is open already."""
+    """Return the community's earliest open cycle after `year`, or None."""
     query = (
         select(Cycle)
         .join(SubjectRow, SubjectRow.id == Cycle.id)

@@ -1,4 +1,4 @@
-"""Reading the headline sums of cycles, and how much of them the bank has not confirmed."""
+"""Queries for cycles' headline totals and for grants the bank has not confirmed."""
 
 from __future__ import annotations
 

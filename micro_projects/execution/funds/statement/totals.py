@@ -1,4 +1,4 @@
-"""A year's headline sums. The money page, the statement, the year's page and the indicators all show these."""
+"""A cycle's headline totals, shared by the money page, the statement, the cycle page and the indicators."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ BOUND = ("committed", "contracted")
 
 @dataclass(frozen=True, slots=True)
 class Totals:
-    """Four sources and seven uses. Each group adds up to `total`."""
+    """A cycle's money by four sources and seven uses. Each group adds up to `total`."""
 
     opening: Money
     top_ups: Money

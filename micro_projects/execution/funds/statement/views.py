@@ -1,4 +1,4 @@
-"""A year's statement for everybody, on the page and on paper: what came in, where it is, what each project used."""
+"""Views for a cycle's public financial statement, as a page and a PDF."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from micro_projects.web.pdf.documents import Document
 
 
 def _read(place: str, year: int) -> dict[str, Any]:
-    """The closed year as it was disclosed; a running one as it stands."""
+    """Return the statement's template context: as published for a closed year, otherwise as of now."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     closed = next((one for one in queries.closings(cycle.id) if one.closing.kind == "year"), None)
     before, after = queries.moved_until(cycle.id, closed.closing.ends_at if closed else None)
@@ -53,7 +53,7 @@ def _read(place: str, year: int) -> dict[str, Any]:
 @bp.get("/c/<place>/<int:year>/money/statement")
 @allow("funds.read")
 def statement(place: str, year: int) -> Any:
-    """The year's account."""
+    """Show a cycle's annual financial statement."""
     read = _read(place, year)
     made: Statement = read["made"]
     return render_template(
@@ -74,7 +74,7 @@ def statement(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/money/statement.pdf")
 @allow("funds.read")
 def statement_pdf(place: str, year: int) -> Any:
-    """The same on paper."""
+    """Return a cycle's annual financial statement as a PDF."""
     return documents.send_pdf(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
 
 

@@ -1,4 +1,4 @@
-"""What a cycle's statement says first: the money that came in, divided into where it is now. It adds up."""
+"""Translated summaries of a cycle's statement: its income and where that money is now."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ INCOME = {
     "bring": N_("上年结转"),
     "contribute": N_("居民和单位出资"),
 }
-"""What the acts are called by which money comes in."""
+"""Labels for the kinds of income."""
 
 
 def received(made: Statement) -> Money:
-    """All that came in."""
+    """Return the statement's total income."""
     return compute_totals(made).total
 
 
 def used(made: Statement) -> list[tuple[str, Money]]:
-    """Where all that came in is now; the parts make the whole."""
+    """Return (label, amount) for each non-zero use of the money; the amounts add up to the total income."""
     totals = compute_totals(made)
     parts = [
         (_("付给承接单位"), totals.paid),
@@ -43,19 +43,19 @@ def used(made: Statement) -> list[tuple[str, Money]]:
 
 
 def describe_unconfirmed(grant: Money) -> str:
-    """Say that the opening grant is only booked; empty once the bank has confirmed it."""
+    """Return a note that the opening grant is not yet confirmed by the bank; empty if `grant` is zero."""
     if not grant:
         return ""
     return str(_("其中年初拨款%(sum)s是按实施细则记的账，财务还没有在银行流水里核对到这笔钱。", sum=grant))
 
 
 def came_in(made: Statement) -> list[tuple[str, Money]]:
-    """What came in, by how it came."""
+    """Return (label, amount) for each kind of income in the statement."""
     return [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in()]
 
 
 def where(made: Statement, year: int) -> str:
-    """One sentence: how much there is, and where it is; the parts make the whole."""
+    """Return a sentence stating the year's total income and how it is currently used."""
     parts = used(made)
     if not parts:
         return str(_("本年度还没有启动，账上还没有钱。"))
@@ -66,7 +66,7 @@ def where(made: Statement, year: int) -> str:
 
 
 def picture(made: Statement) -> dict[str, Any] | None:
-    """The way of the money from its sources to what went back; None while nothing came in."""
+    """Return the data for the money flow chart (sources, stages, returns), or None if there is no income."""
     totals = compute_totals(made)
     if not totals.total:
         return None
@@ -86,7 +86,7 @@ def picture(made: Statement) -> dict[str, Any] | None:
 
 
 def sources(made: Statement) -> list[tuple[str, Money]]:
-    """Whose money it is."""
+    """Return (label, amount) for the district grant, the carry-over and contributions."""
     totals = compute_totals(made)
     return [
         (_("区财政拨款"), totals.opening + totals.top_ups),

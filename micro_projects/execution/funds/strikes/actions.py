@@ -1,4 +1,4 @@
-"""An entry that was wrong is never edited: finance says why, a second person confirms, new postings take it back."""
+"""Commands to reverse wrongly recorded income. Postings are never edited: opposite ones are added."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s�
 
 
 def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
-    """Finance says that the entry beginning with a posting was wrong, and why. Nothing moves yet."""
+    """Propose reversing the income entry that starts at posting `number`; nothing is posted until confirmed."""
     permit(by, "funds.propose_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     require(typed.open is None, rules.OPEN_ALREADY, number=number)
@@ -80,7 +80,10 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
-    """Each posting of the entry is posted the other way; an advance that was said to be back is owed again."""
+    """Confirm a proposed reversal as a second person and write the opposite postings.
+
+    If the entry recorded a repaid advance, that advance is owed again.
+    """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = require_found(typed.open, rules.NOT_OPEN)
@@ -98,7 +101,7 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
 
 
 def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
-    """What was handed on first: only then is it in the pool again."""
+    """Write a reversal's postings in reverse order, so money passed to the treasury is back in the pool first."""
     names = people.names([made.proposed_by, by.id])
     acts = [(act, list(parts)) for act, parts in groupby(typed.parts, lambda part: part.posting.act)]
     for act, parts in reversed(acts):
@@ -116,7 +119,7 @@ def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
 
 
 def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
-    """The entry stands; whoever proposed to strike it may say so too."""
+    """Reject a proposed reversal, or withdraw it as its proposer; the original entry remains valid."""
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = require_found(typed.open, rules.NOT_OPEN)

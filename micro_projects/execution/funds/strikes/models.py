@@ -1,4 +1,4 @@
-"""Counter-entries: who said that an entry was wrong, and who confirmed it. Only a confirmed one has postings."""
+"""The model and triggers for reversals of income entries. Only confirmed reversals have postings."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class Strike(Base):
-    """The counter-entry (冲销) of one entry. Each of its postings has the one it takes back as its voucher."""
+    """A reversal (冲销) of an income entry. Each of its postings has the reversed posting as its voucher."""
 
     __tablename__ = "strike"
     __table_args__ = (
@@ -44,19 +44,19 @@ class Strike(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
     number: Mapped[int]
-    """Of the entry's first posting."""
+    """The number of the entry's first posting."""
     last_number: Mapped[int]
     amount: Mapped[Money]
-    """What was recorded as having come in."""
+    """The amount recorded as received."""
     contract_id: Mapped[int | None] = mapped_column(ForeignKey("contract.id"), index=True)
-    """Whose advance it was, of a repayment."""
+    """For a repaid advance, the contract it was paid under."""
     reason: Mapped[str] = mapped_column()
     proposed_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     proposed_at: Mapped[datetime]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None] = mapped_column()
     confirmed: Mapped[bool | None]
-    """Not confirmed, the entry stands."""
+    """None until decided; False leaves the entry valid."""
     decided_reason: Mapped[str | None]
     reason_told: Mapped[str] = column_property(
         telling.redact_column_among(reason, "money.strike", LogEntry.issued_at == decided_at)
@@ -64,7 +64,7 @@ class Strike(Base):
 
 
 def unstruck(move: str) -> str:
-    """For guards: no counter-entry took back the posting of the pledge's movement of that name."""
+    """Return trigger SQL testing that the pledge movement with table alias `move` has not been reversed."""
     return (
         "NOT EXISTS (SELECT 1 FROM posting q "  # noqa: S608  # nosec B608 - ours
         "JOIN posting k ON k.act = 'strike' AND k.voucher_id = q.id "
@@ -85,8 +85,8 @@ add_check_trigger(
         "OR COALESCE(NEW.contract_id, 0) <> COALESCE(OLD.contract_id, 0)"
     ),
 )
-# A counter-entry is a posting of the entry it names the other way round, whole, carried by two people; never of what
-# the bank shows or is ordered to pay, nor of a contribution that a contract or a refund was worked out with.
+# A reversal posting must exactly mirror a posting of its confirmed entry. It cannot undo money matched to a
+# bank line or included in a payment order, nor a contribution already used to compute a contract or refund.
 add_check_trigger(
     "posting_struck",
     "posting",
@@ -105,7 +105,7 @@ add_check_trigger(
         "AND l.subject_id = p.subject_id AND l.id > p.id AND l.act IN ('contract', 'reduce', 'settle', 'terminate')))"
     ),
 )
-# Neither what was struck nor its counter-entry went through the bank: no line is explained by them.
+# Reversed postings and their reversals never went through the bank, so no bank line may be matched to them.
 add_check_trigger(
     "bank_match_standing",
     "bank_match",

@@ -1,4 +1,4 @@
-"""Reading what was typed as having come in, and what keeps it from being struck."""
+"""Queries for manually recorded income entries and for whether, and by whom, they can be reversed."""
 
 from __future__ import annotations
 
@@ -33,56 +33,56 @@ from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE
 
 NEAREST = ("finance", "officer")
-"""Who is asked first to confirm a project's counter-entry."""
+"""Roles asked first to confirm the reversal of a project's entry."""
 
 
 class Part(NamedTuple):
-    """One posting of an entry."""
+    """One posting of an income entry, with its accounts and references."""
 
     posting: Posting
     gives: str
     receives: str
     shown: bool
-    """Whether a line of the bank shows it."""
+    """Whether it is matched to a bank statement line."""
     subject: SubjectRow
     title: str | None
-    """Its project's."""
+    """The project's title."""
     pledge: int | None
-    """The number of the agreement whose money it moves."""
+    """The number of the pledge it belongs to."""
     paper: str | None
-    """The bank's number of a contribution; the document of a further grant."""
+    """A contribution's bank reference or a top-up's document number."""
 
 
 class Typed(NamedTuple):
-    """An entry by which finance said that money came in: its postings, and its counter-entries, oldest first."""
+    """A manually recorded income entry: its postings and its reversals, oldest first."""
 
     parts: list[Part]
-    """Of a repayment also the contributors' shares, and what was handed on since the cycle was over."""
+    """For a repaid advance, includes contributors' shares and any transfer to the treasury after the cycle ended."""
     strikes: list[Strike]
 
     @property
     def first(self) -> Part:
-        """The posting by whose number it is quoted."""
+        """The first posting, whose number identifies the entry."""
         return self.parts[0]
 
     @property
     def amount(self) -> Money:
-        """What came in."""
+        """The amount received."""
         return Money.sum(part.posting.amount for part in self.parts if part.posting.act != "return")
 
     @property
     def open(self) -> Strike | None:
-        """The counter-entry that waits for a second person."""
+        """The reversal awaiting confirmation, or None."""
         return next((one for one in self.strikes if one.decided_at is None), None)
 
     @property
     def is_struck(self) -> bool:
-        """Whether it was taken back."""
+        """Whether the entry has been reversed."""
         return any(one.confirmed for one in self.strikes)
 
 
 def of_cycle(cycle_id: int) -> Sequence[Typed]:
-    """A cycle's contributions, repayments and further grants, oldest first: two statements."""
+    """Return a cycle's contribution, repaid advance and top-up entries, oldest first (two queries)."""
     made: dict[int, Typed] = {}
     last: Typed | None = None
     for part in map(Part._make, db.session.execute(_parts(cycle_id))):
@@ -96,7 +96,7 @@ def of_cycle(cycle_id: int) -> Sequence[Typed]:
 
 
 def _follows(part: Part, typed: Typed) -> bool:
-    """Whether a posting was written by the same act as a repayment."""
+    """Return whether a posting continues the repaid-advance entry `typed`."""
     first, before, this = typed.first.posting, typed.parts[-1].posting, part.posting
     next_ = before.act == "reclaim" and (this.number, this.at) == (before.number + 1, before.at)
     return next_ and (this.act == "reclaim" or (part.gives, this.amount) == ("pool", first.amount))
@@ -121,14 +121,17 @@ def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def one(cycle_id: int, number: int) -> Typed:
-    """The entry that begins with that posting; refused (404) when there is none."""
+    """Return the income entry that starts at posting `number`. Raises `Refused` (404) if there is none."""
     return require_found(
         next((t for t in of_cycle(cycle_id) if t.first.posting.number == number), None), rules.NO_ENTRY
     )
 
 
 def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
-    """Another person than who proposed it; of a further grant the other office, as when it came in."""
+    """Return whether `by` may confirm the entry's pending reversal.
+
+    They must not be its proposer or be recused; a top-up's reversal needs district staff.
+    """
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     office = typed.first.posting.act != "top_up" or by.holds(frozenset({"district"}), cycle.path)
@@ -136,7 +139,7 @@ def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> 
 
 
 def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
-    """Whether somebody has an interest in a waiting counter-entry's project, or is tied to the firm that would owe."""
+    """Return whether a person is recused from a pending reversal by a conflict with its project or contractor."""
     if typed.open is None or typed.first.posting.act == "top_up":
         return False
     return _stands_aside(person_id, typed.open, typed.first.subject, now)
@@ -150,7 +153,10 @@ def _stands_aside(person_id: int, made: Strike, project: SubjectRow, now: dateti
 
 
 def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
-    """Finance and the officers; the district of a further grant, and where all of them stand aside."""
+    """Return the ids of the people to ask to confirm a reversal.
+
+    These are finance staff and officers, or district staff for a top-up or if none of the others is eligible.
+    """
     near = set(_free(made, about, NEAREST, now)) if about.kind == "project" else set()
     return near or set(_free(made, about, ("district",), now))
 
@@ -163,7 +169,10 @@ def _free(made: Strike, about: SubjectRow, roles: Sequence[str], now: datetime) 
 
 
 def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
-    """Whether a project's counter-entry, proposed by another in their places, is somebody's to confirm."""
+    """Return whether a project's pending reversal belongs on `actor`'s task list.
+
+    The caller has already checked that it is in their area and was proposed by someone else.
+    """
     its = and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number)
     query = (
         select(Strike, SubjectRow).join(Posting, its).join(SubjectRow, SubjectRow.id == Posting.subject_id)
@@ -175,24 +184,27 @@ def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
 
 
 def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
-    """Who proposed it, and whoever of the offices does not stand aside."""
+    """Return whether `by` may reject the entry's pending reversal: its proposer, or staff who are not recused."""
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     return by.id == typed.open.proposed_by or not stands_aside(by.id, typed, now)
 
 
 def may_be(line: BankLine, amount: Money, at: datetime) -> bool:
-    """Whether a line of the bank may be the money that was recorded at that moment."""
+    """Return whether a bank line has this amount and a date near `at`, and so may be the recorded money."""
     return line.amount == amount and is_near(line.booked_on, at)
 
 
 def is_near(booked_on: date, at: datetime) -> bool:
-    """The same of its day alone."""
+    """Return whether a bank booking date is within `rules.NEAR` of `at`."""
     return abs(booked_on - at.astimezone(ZONE).date()) <= rules.NEAR
 
 
 def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
-    """The numbers of those struck or doubted whose money may be a line that is no posting, whatever was said of it."""
+    """Return the posting numbers of reversed or disputed entries whose money may have arrived after all.
+
+    These resemble a bank line that is not matched to any posting, however that line was explained.
+    """
     those = [typed for typed in entries if typed.is_struck or typed.open]
     if not those:
         return set()
@@ -216,7 +228,7 @@ def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
 
 
 def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
-    """Why an entry cannot be struck now."""
+    """Return the error that currently prevents reversing an income entry, or None."""
     first = typed.first.posting
     if typed.is_struck:
         return Refused(rules.STRUCK)

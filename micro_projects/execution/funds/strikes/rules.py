@@ -1,4 +1,4 @@
-"""A counter-entry (冲销): what was typed as having come in, and did not come so, is posted the other way. Pure."""
+"""Constants and errors for reversals (冲销) of wrongly recorded income."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from datetime import timedelta
 from micro_projects.kernel.refusal import N_, Refusal
 
 TYPED = (("contribute", "committed"), ("reclaim", "pool"), ("top_up", "pool"))
-"""What can be struck: the act, and the account that receives its first posting."""
+"""Reversible entries, as (transaction kind, destination account of the first posting)."""
 SHARING = ("contract", "reduce", "settle", "terminate", "reclaim")
-"""Acts that bind a project's money or give it back by what each has in it."""
+"""Transaction kinds that commit or proportionally refund a project's money."""
 NEAR = timedelta(days=60)
-"""A line of the bank that is as much as an entry, so long before or after it was recorded, may be its money."""
+"""How far a bank line's date may be from an entry's for it to be a possible match."""
 
 NO_ENTRY = Refusal("no_typed_entry", N_("没有这笔可以冲销的登记。"), N_("请从资金账目页查找。"), 404)
 STRUCK = Refusal("struck_already", N_("这笔登记已经冲销。"), N_("钱确实到账的，请照银行回单重新登记。"))

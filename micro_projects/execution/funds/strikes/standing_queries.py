@@ -1,4 +1,4 @@
-"""What no counter-entry took back: conditions for whoever reads the ledger."""
+"""SQL conditions and queries for excluding or listing reversed ledger entries."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from micro_projects.kernel.money import Money
 
 
 def is_not_reversed() -> ColumnElement[bool]:
-    """Of a `Posting` in a query: it is neither struck nor a counter-entry."""
+    """Return a SQL condition that a `Posting` is neither reversed nor itself a reversal."""
     counter = get_alias(Posting, "counter")
     struck = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
     return (Posting.act != "strike") & ~struck.correlate_except(counter)
 
 
 def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
-    """Of a voucher in a query, a pledge's movement or a further grant: its posting is not struck."""
+    """Return a SQL condition that the posting for a voucher (pledge movement or top-up) is not reversed."""
     posted, counter = get_alias(Posting, "posted"), get_alias(Posting, "counter")
     struck = exists().where(
         posted.act == act,
@@ -34,7 +34,7 @@ def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
 
 
 def select_struck() -> Select[Money, datetime]:
-    """What was struck: how much, and when it had been recorded. The `SubjectRow` in it is its cycle."""
+    """Select the amount and original time of each reversed entry; the joined `SubjectRow` is its cycle."""
     return (
         select(Strike.amount, Posting.at)
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
@@ -44,13 +44,13 @@ def select_struck() -> Select[Money, datetime]:
 
 
 def struck_sums(path: str) -> list[tuple[Money, datetime]]:
-    """The same of a place and below it."""
+    """Return (amount, original time) for each reversed entry at or below the area `path`."""
     query = select_struck().where(SubjectRow.path.startswith(path, autoescape=True))
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def doubted(project: SubjectRow) -> int | None:
-    """The number of a posting of a contribution to a project whose counter-entry waits to be confirmed."""
+    """Return the posting number of a contribution to the project that has a pending reversal, or None."""
     query = select(Strike.number).join(
         Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number)
     )

@@ -1,4 +1,4 @@
-"""What was typed as having come in, for everybody; and its counter-entry, proposed and confirmed."""
+"""Views listing recorded income and for proposing, confirming and rejecting its reversal."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @bp.get("/c/<place>/<int:year>/money/strikes")
 @allow("funds.read")
 def strikes(place: str, year: int) -> Any:
-    """What can be struck and what was, newest first; of one project."""
+    """List a cycle's reversible and reversed income entries, newest first, optionally for one project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     about = request.args.get("project", "")
     entries = [one for one in queries.of_cycle(cycle.id) if about in ("", one.first.subject.code)][::-1]
@@ -46,7 +46,7 @@ def strikes(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/money/strikes/<int:number>")
 @allow("funds.read")
 def strike(place: str, year: int, number: int) -> Any:
-    """One entry: whether it stands, and who can do what about it."""
+    """Show an income entry, its reversal status and the actions open to the viewer."""
     cycle, who = cycles.cycle(place, year), get_actor_or_none()
     typed = queries.one(cycle.id, number)
     decides = may(who, "funds.confirm_strike", cycle.place_id, cycle.path)
@@ -80,7 +80,7 @@ def _answer(
     do: Callable[[Cycle, datetime], Any],
     **words: Any,
 ) -> Any:
-    """The act is about the counter-entry that the page showed, and no later one."""
+    """Handle a reversal form, rejecting it if another reversal was proposed after the page was shown."""
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
     typed = queries.one(cycle.id, number)
@@ -106,7 +106,7 @@ def _answer(
 @bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/new", methods=["GET", "POST"])
 @allow("funds.propose_strike")
 def propose_strike(place: str, year: int, number: int) -> Any:
-    """Say that it was wrong."""
+    """Show and handle the form for proposing to reverse an income entry."""
     form = WhyStrike()
     return _answer(
         *(place, year, number, "funds.propose_strike", form),
@@ -120,7 +120,7 @@ def propose_strike(place: str, year: int, number: int) -> Any:
 @bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/confirm", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
 def confirm_strike(place: str, year: int, number: int) -> Any:
-    """A second person found it wrong too."""
+    """Show and handle the second person's confirmation of a proposed reversal."""
     return _answer(
         *(place, year, number, "funds.confirm_strike", Form()),
         lambda cycle, now: actions.confirm(get_actor(), cycle, number, now),
@@ -133,7 +133,7 @@ def confirm_strike(place: str, year: int, number: int) -> Any:
 @bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/decline", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
 def decline_strike(place: str, year: int, number: int) -> Any:
-    """It stands."""
+    """Show and handle the form for rejecting a proposed reversal."""
     form = WhyStrike()
     return _answer(
         *(place, year, number, "funds.confirm_strike", form),

@@ -1,4 +1,4 @@
-"""A further grant: one office records the district's paper, another confirms it; only then is there money."""
+"""Commands for top-ups: one department records the grant, and it is posted once the other confirms."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ POSTED = N_("区财政为%(year)d年度资金追加拨款%(amount)s，依据%(do
 
 
 def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, now: datetime) -> TopUp:
-    """One office records what the paper says. Nothing comes in yet, and nothing is public."""
+    """Record and return a top-up for an open cycle. It is neither posted nor public until confirmed."""
     permit(by, "funds.record_top_up", cycle.place_id, cycle.path)
     require(cycle.state == "open", top_up_rules.NOT_RUNNING)
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
@@ -49,7 +49,7 @@ def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, n
 
 
 def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
-    """Another person of the other office confirms: the money is in the pool, disclosed."""
+    """Confirm a top-up as a member of the other department, post it to the pool and publish it."""
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     require(cycle.state == "open", top_up_rules.NOT_RUNNING)
     top_up_rules.MACHINE.target(row.state, "confirm")
@@ -78,7 +78,7 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
 
 
 def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
-    """Either office lets it go: a slip of the pen, or the paper was withdrawn."""
+    """Reject a recorded top-up and notify the person who recorded it; either department may do so."""
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     top_up_rules.MACHINE.target(row.state, "decline")
     row.decided_by = by.id

@@ -1,4 +1,4 @@
-"""Further grants: who recorded one, who confirmed it. Only a confirmed one becomes a posting."""
+"""The model and triggers for top-ups. Only a confirmed top-up is posted."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class TopUp(HasState, Base):
-    """A further grant (追加拨款) of the district for a cycle that runs."""
+    """An additional grant (追加拨款) from the district to an open cycle."""
 
     __tablename__ = "top_up"
     __table_args__ = (
@@ -38,10 +38,10 @@ class TopUp(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
     number: Mapped[int]
-    """Counted within the cycle, from 1."""
+    """Sequential within the cycle, from 1."""
     amount: Mapped[Money]
     document: Mapped[str]
-    """The number of the paper that grants it."""
+    """The reference number of the granting document."""
     reason: Mapped[str]
     office: Mapped[str]
     """A key of `offices.OFFICES`."""
@@ -63,7 +63,7 @@ add_check_trigger(
         "OR NEW.recorded_by <> OLD.recorded_by"
     ),
 )
-# No money comes in beside the cycle's own but what two people of two offices carried, for exactly that amount.
+# A top-up posting needs a confirmed top-up of exactly that amount.
 add_check_trigger(
     "posting_top_up",
     "posting",

@@ -1,4 +1,4 @@
-"""Reading further grants."""
+"""Queries for top-ups."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
-"""Of a `TopUp` in a query: it came in, and no counter-entry took it back."""
+"""A SQL condition that a `TopUp` is posted and not reversed."""
 
 
 def one(cycle_id: int, number: int) -> TopUp:
-    """One further grant of a cycle; refused (404) when there is none."""
+    """Return a cycle's top-up by number. Raises `Refused` (404) if there is none."""
     query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.number == number)
     return require_found(db.session.scalar(query), NO_TOP_UP)
 
 
 def posted(cycle_id: int) -> Sequence[TopUp]:
-    """Those that came in and stand, as they came."""
+    """Return a cycle's posted, unreversed top-ups in the order of posting."""
     return db.session.scalars(*_posted(cycle_id)).all()
 
 
@@ -40,7 +40,7 @@ def _posted(cycle_id: int) -> Select[TopUp]:
 
 
 def is_known(cycle_id: int, document: str) -> bool:
-    """Whether a cycle's grant by that document is recorded or posted."""
+    """Return whether the cycle has a recorded or posted top-up with this document number."""
     query = select(TopUp.document).where(
         TopUp.cycle_id == cycle_id, TopUp.state != inline_literal("declined")
     )
@@ -48,12 +48,12 @@ def is_known(cycle_id: int, document: str) -> bool:
 
 
 def next_number(cycle_id: int) -> int:
-    """The number of a cycle's next one."""
+    """Return the number for a cycle's next top-up."""
     return (db.session.scalar(select(func.max(TopUp.number)).where(TopUp.cycle_id == cycle_id)) or 0) + 1
 
 
 class Waiting(NamedTuple):
-    """A grant that waits for the second office."""
+    """A top-up awaiting confirmation, with its cycle's code, path and year."""
 
     top_up: TopUp
     code: str
@@ -62,7 +62,7 @@ class Waiting(NamedTuple):
 
 
 def to_confirm() -> Sequence[tuple[Waiting, Strike | None]]:
-    """They, and those whose counter-entry waits, with it: one statement."""
+    """Return the top-ups that await confirmation or have a pending reversal, each with that reversal or None."""
     return [(Waiting(*row), strike) for *row, strike in db.session.execute(*_to_confirm())]
 
 
@@ -74,7 +74,7 @@ def _to_confirm() -> Executable:
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
         .where(
             Strike.decided_at.is_(None), Posting.act.concat("") == "top_up"
-        )  # begun with these, not the ledger
+        )  # concat("") makes the query start from the reversals rather than the ledger.
     )
     recorded = select(TopUp.id, null()).join(Cycle, Cycle.id == TopUp.cycle_id)
     both = union_all(doubted, recorded.where(TopUp.state == "recorded", Cycle.state == "open")).subquery()

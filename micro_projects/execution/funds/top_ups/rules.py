@@ -1,4 +1,4 @@
-"""A further grant (追加拨款) for a running cycle: recorded by one office, confirmed by another. Pure."""
+"""The state machine, labels and errors for top-ups (追加拨款)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A further grant: recorded by one office, looked at and confirmed by the other, then public."""
+"""Views to record, show, confirm and reject top-ups."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.preview import publish
 @bp.route("/c/<place>/<int:year>/money/top-ups/new", methods=["GET", "POST"])
 @allow("funds.record_top_up")
 def new_top_up(place: str, year: int) -> Any:
-    """Record a further grant, as its paper says."""
+    """Show and handle the form for recording a top-up."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
@@ -49,7 +49,7 @@ def new_top_up(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/money/top-ups/<int:number>")
 @allow("funds.read")
 def top_up(place: str, year: int, number: int) -> Any:
-    """One further grant; before it is posted for the two offices only."""
+    """Show a top-up; until it is posted, only district and finance staff can see it."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     row, works = queries.one(cycle.id, number), _works(cycle)
     require(works or row.state == "posted", rules.NO_TOP_UP)
@@ -75,7 +75,7 @@ def _works(cycle: Cycle) -> bool:
 @bp.post("/c/<place>/<int:year>/money/top-ups/<int:number>/confirm")
 @allow("funds.confirm_top_up")
 def confirm_top_up(place: str, year: int, number: int) -> Any:
-    """The other office confirms: it is in the pool."""
+    """Confirm a top-up, posting it to the pool, and redirect to its page."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
         top_up_actions.confirm(get_actor(), cycle, queries.one(cycle.id, number), at)
@@ -85,7 +85,7 @@ def confirm_top_up(place: str, year: int, number: int) -> Any:
 @bp.post("/c/<place>/<int:year>/money/top-ups/<int:number>/decline")
 @allow("funds.confirm_top_up")
 def decline_top_up(place: str, year: int, number: int) -> Any:
-    """It does not come in."""
+    """Reject a recorded top-up and redirect to its page."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
         top_up_actions.decline(get_actor(), cycle, queries.one(cycle.id, number), at)
