@@ -1,4 +1,4 @@
-"""Who may do what with notices, objections and lots."""
+"""Permissions for notices, objections, redactions, the public log and random draws."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 

@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The `notices` blueprint. Its routes are in the `*views.py` modules below this folder."""
 
 from flask import Blueprint
 

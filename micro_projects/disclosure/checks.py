@@ -1,4 +1,4 @@
-"""Invariants 2, 10 and 12 on the data: gates, the log's tree, and that nothing disclosed was changed."""
+"""Data integrity checks for invariants 2, 10 and 12: notice holds, the Merkle tree and published content."""
 
 from __future__ import annotations
 
@@ -41,16 +41,16 @@ from micro_projects.web.i18n.messages import format_message
 GATES, LOG, DISCLOSED = "2 gates", "10 log", "12 disclosed"
 Parts = dict[int, dict[str, ContentPart]]
 AT_ONCE = 1_000
-"""Entries held in memory."""
+"""The number of log entries loaded per batch."""
 
 
-# -- 2 ---------------------------------------------------------------------------------------------------
+# Invariant 2
 
 
 def gates() -> Iterator[Finding]:
-    """No gate was let go before its time, or over an objection that was open then.
+    """Yield a finding for each notice hold released too early or while an objection was open.
 
-    Where the period grew afterwards, for what was still held, that time is the end that it had then.
+    If the period was extended after the release, the release is compared with the end that applied at the time.
     """
     grew: Any = select(NoticeExtension.ended_at).where(
         NoticeExtension.notice_id == Notice.id, NoticeExtension.at > NoticeSubject.released_at
@@ -84,9 +84,10 @@ def gates() -> Iterator[Finding]:
 def behind(
     acts: Mapping[str, str], *, votes: Mapping[str, str] | None = None, reviews: Sequence[str] = ()
 ) -> Iterator[Finding]:
-    """No step of `acts` (act: kind of the notice it waits for) was taken before the notice then in force let it go.
+    """Yield a finding for each audited step taken before the notice it waits for had released its subject.
 
-    `votes`, by kind: the act that needs a new notice each time. From a state of `reviews` no step waits for one.
+    `acts` maps a step to its notice kind. `votes` maps a notice kind to the step that requires a new notice each
+    time. Steps taken from a state in `reviews` are exempt.
     """
     for kind in sorted(set(acts.values())):
         gone = _let_go(kind)
@@ -102,7 +103,7 @@ def behind(
 
 
 def _let_go(kind: str) -> ColumnElement[bool]:
-    """That the newest notice before a `JournalEntry` had let its subject go by then."""
+    """Return the SQL condition that the latest `kind` notice had released a `JournalEntry`'s subject in time."""
     released = (
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
@@ -116,18 +117,21 @@ def _let_go(kind: str) -> ColumnElement[bool]:
 
 
 def _voted_since(kind: str, act: str) -> ColumnElement[bool]:
-    """That a vote before a `JournalEntry` had no notice of its own by then."""
+    """Return the SQL condition that a vote preceding a `JournalEntry` had no full notice of its own by then."""
     vote = get_alias(JournalEntry, "vote")
     told = told_in_full(kind, vote.subject_id).where(Notice.posted_at.between(vote.at, JournalEntry.at))
     before = (vote.subject_id == JournalEntry.subject_id) & (vote.id < JournalEntry.id)
     return exists().where(before, vote.act == act, ~told.exists()).correlate(JournalEntry)
 
 
-# -- 10, 12 ----------------------------------------------------------------------------------------------
+# Invariants 10 and 12
 
 
 def log_findings(session: Session | None = None) -> Iterator[Finding]:
-    """The log's leaves, tree and contents fit together. Some entries at a time: a district's log has a million."""
+    """Yield a finding for each inconsistency between a log's entries, Merkle tree and content.
+
+    Entries are read in batches, because a district's log can hold a million.
+    """
     session = session or db.session()
     for log in session.scalars(select(Log).order_by(Log.id)).all():
         leaves: list[bytes] = []
@@ -146,7 +150,7 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
 
 
 def _entries(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
-    """All of a log's, in order."""
+    """Yield all entries of a log in index order, in batches of `AT_ONCE`."""
     query = select(LogEntry).where(LogEntry.log_id == log.id).order_by(LogEntry.index).limit(AT_ONCE)
     after = -1
     while entries := session.scalars(query.where(LogEntry.index > after)).all():
@@ -155,7 +159,7 @@ def _entries(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
 
 
 def _tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
-    """Every stored node is what the leaves below it make: each root ever given out leads to the newest."""
+    """Yield a finding if the stored Merkle nodes differ from those recomputed from `leaves`."""
     nodes = select(LogNode.level, LogNode.index, LogNode.hash).where(LogNode.log_id == log.id)
     kept = session.execute(nodes.order_by(LogNode.level, LogNode.index).execution_options(yield_per=AT_ONCE))
     if any(stored is None or tuple(stored) != made for stored, made in zip_longest(kept, _nodes(leaves))):
@@ -163,7 +167,7 @@ def _tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
 
 
 def _nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
-    """Every complete node over the leaves, from below: level, index, hash."""
+    """Yield (level, index, hash) for every complete Merkle node over `leaves`, lowest level first."""
     level = 0
     while leaves:
         yield from ((level, index, digest) for index, digest in enumerate(leaves))
@@ -210,7 +214,7 @@ def _content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Ite
 
 
 def _sentence(entry: LogEntry) -> str | None:
-    """The sentence as its facts make it; None when they are gone or not what they were."""
+    """Rebuild an entry's Chinese message from its stored arguments; return None if they are missing or invalid."""
     try:
         facts: Any = canonical.load(entry.sentence_facts.encode())
     except ValueError:
@@ -219,13 +223,13 @@ def _sentence(entry: LogEntry) -> str | None:
 
 
 def canonical_parts(entry: LogEntry) -> Any:
-    """What the manifest lists: name, media, size and salted hash of each part."""
+    """Return the parts listed in an entry's manifest, each with name, media type, size and salted hash."""
     manifest: Any = canonical.load(entry.manifest)
     return manifest["parts"]
 
 
 def notices_logged() -> Iterator[Finding]:
-    """Every notice stands in the log under its own code and kind."""
+    """Yield a finding for each notice without a log entry matching its code and kind."""
     query = (
         select(Notice.code)
         .outerjoin(LogEntry, and_(LogEntry.log_id == Notice.log_id, LogEntry.index == Notice.log_index))
@@ -242,7 +246,7 @@ def notices_logged() -> Iterator[Finding]:
 
 
 def lots() -> Iterator[Finding]:
-    """Every drawn lot comes out the same when it is drawn again."""
+    """Repeat every completed random draw and yield a finding for each that gives a different result."""
     population: dict[int, dict[str, LotPlace]] = defaultdict(dict)
     for place in db.session.scalars(select(LotPlace)):
         population[place.lot_id][place.code] = place
@@ -255,7 +259,7 @@ def lots() -> Iterator[Finding]:
 
 
 def outage() -> Iterator[Finding]:
-    """An outage that lasts holds whatever it touches."""
+    """Yield a finding while an outage is ongoing, because it stops notice, voting and appeal periods from ending."""
     if (one := current_outage()) is not None:
         yield Finding(
             "uptime",

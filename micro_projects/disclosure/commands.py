@@ -1,6 +1,6 @@
-"""``signer`` and ``log …``: signing under an account of its own, keys, witnesses, and a new log after a loss.
+"""The `signer` and `log` commands: signing, key rotation, witnesses and recovery.
 
-What touches private keys runs as the account that owns them, on the machine where they lie.
+Commands that use private keys must run on the host that stores them, as the account that owns them.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ from micro_projects.web.transactions import begin_write
 
 @click.command()
 def signer() -> None:
-    """Sign the log until told to stop: for an account that alone may read the keys (then serve with SIGNER=0)."""
+    """Sign the public log until stopped.
+
+    Run this as the only account that can read the keys, and run the server with SIGNER=0.
+    """
     _owned()
     stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
@@ -37,13 +40,16 @@ def signer() -> None:
 
 @click.group()
 def log() -> None:
-    """The public log: its keys, its witnesses, and what to do after a loss."""
+    """Manage the public log's signing keys and witnesses, and recover from a loss."""
 
 
 @log.command()
 @click.option("--finish", is_flag=True, help="The old key signs no more; its private half is destroyed.")
 def rotate(finish: bool) -> None:
-    """Give the log a new key. Both sign until ``rotate --finish``, so that readers can come along."""
+    """Rotate the log's signing key.
+
+    Both keys sign until you run `log rotate --finish`, which gives readers time to switch.
+    """
     folder = _owned()
     with log_keys.alone(folder):
         head = _head()
@@ -68,7 +74,10 @@ def rotate(finish: bool) -> None:
 @click.option("--lost-key", "why", flag_value="lost_key", help="The private key is gone.")
 @click.option("--restored", "why", flag_value="restored", help="An older back-up was restored.")
 def succeed(why: str | None) -> None:
-    """Begin a new log whose first entry names the old one, what was signed of it, and what is lost."""
+    """Start a successor log after losing the key or restoring a backup.
+
+    Its first entry records the old log, how much of it was signed, and which entries are lost.
+    """
     if why is None:
         raise click.UsageError("say --lost-key or --restored")
     folder, address = _owned(), current_app.extensions["settings"].base_url
@@ -79,14 +88,17 @@ def succeed(why: str | None) -> None:
 
 @log.group()
 def witness() -> None:
-    """Who outside the operator cosigns the log."""
+    """Manage the independent witnesses that cosign the log."""
 
 
 @witness.command("add")
 @click.argument("line")
 @click.argument("title")
 def add_witness(line: str, title: str) -> None:
-    """Name a witness: LINE is the key line they gave (name+id+key), TITLE who they are, in Chinese."""
+    """Register a witness.
+
+    LINE is the key line they provided (name+id+key). TITLE describes them, in Chinese.
+    """
     with begin_write() as now:
         named = actions.name_witness(CLOCK_ACTOR, line.strip(), title.strip(), now)
     click.echo(f"{named.name} is a witness")
@@ -94,7 +106,7 @@ def add_witness(line: str, title: str) -> None:
 
 @witness.command("list")
 def list_witnesses() -> None:
-    """Each named witness, and the last head it cosigned."""
+    """List the witnesses and the last checkpoint each cosigned."""
     for seen in log_queries.witnesses(_head().id):
         last = seen.cosignature
         when = f"{last.size} entries, {last.seen_at.isoformat()}" if last else "nothing yet"
@@ -104,8 +116,8 @@ def list_witnesses() -> None:
 @witness.command("ask")
 @click.argument("address")
 def ask_witness(address: str) -> None:
-    """Ask a witness that waits at ADDRESS (tlog-witness) to cosign the newest signed head."""
-    from micro_projects.disclosure.signing import asking as log_asking  # its library takes its time to load
+    """Request a cosignature of the latest checkpoint from the tlog-witness server at ADDRESS."""
+    from micro_projects.disclosure.signing import asking as log_asking  # slow to import
 
     head = _head()
     new = log_asking.ask(head.code, address)
@@ -117,7 +129,7 @@ def _head() -> Head:
 
 
 def _owned() -> Path:
-    """The folder of keys; a line and exit 2 when others may read it."""
+    """Return the key directory. Print an error and exit with status 2 if other accounts can read it."""
     folder: Path = current_app.extensions["settings"].keys
     if line := log_keys.exposed(folder):
         click.echo(line, err=True)

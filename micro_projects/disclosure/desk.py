@@ -1,4 +1,4 @@
-"""The notices package's lines of a desk (工作台): three statements, and two for an appealed redaction."""
+"""Task list items for notices, objections, draws and redactions: three queries, plus two per appealed redaction."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ ENTRANTS = frozenset({"moderator", "worker", "affairs", "officer"})
 
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for somebody here, and their own objections."""
+    """Return the actor's pending notice, objection, draw and redaction tasks, including objections they filed."""
     found = [_objection(mine) for mine in objections.on_desk(actor.id, actor)]
     if "worker" in actor.roles:
         found += [_board(one, now) for one in desk_queries.at_board(actor, now)]
@@ -86,7 +86,7 @@ def _board(one: AtBoard, now: datetime) -> DeskItem:
 
 
 def _by_number(lots: Sequence[Lot]) -> Iterable[Lot]:
-    """One line for all that one number draws together."""
+    """Return the draws with only one kept from each group that shares a public number."""
     known = {(one.place_id, one.number_source) if one.purpose in TOGETHER else one.id: one for one in lots}
     return known.values()
 

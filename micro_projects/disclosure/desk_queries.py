@@ -1,4 +1,4 @@
-"""What waits on somebody's desk: notices to report posted, letter boxes, lots without a number."""
+"""Task list queries: notices to post, letter boxes to check and draws that need a public number."""
 
 from __future__ import annotations
 
@@ -24,15 +24,18 @@ ENTER_NUMBERS = ("moderator", "worker", "affairs", "officer")
 
 
 class AtBoard(NamedTuple):
-    """A notice a worker must see to: ``post`` it on the board, hang the ``new`` sheet once its period became longer,
-    ``look`` whether it hangs, empty the letter ``box``."""
+    """A notice and the worker's task for it.
+
+    `what` is `post` (post it), `new` (replace it after an extension), `look` (check it is still there) or `box`
+    (empty the letter box).
+    """
 
     notice: Notice
     what: str
 
 
 def at_board(actor: Actor, now: datetime) -> Sequence[AtBoard]:
-    """Running notices not reported posted, ended ones whose letter box is not confirmed while a gate waits."""
+    """Return a community worker's notice board and letter box tasks, earliest end first; empty for other roles."""
     if "worker" not in actor.roles:
         return []
     return [AtBoard(row[0], row[1]) for row in db.session.execute(*_at_board(actor, now))]
@@ -55,7 +58,7 @@ def _at_board(actor: Actor, now: datetime) -> Executable:
 
 
 def _outdated() -> ColumnElement[bool]:
-    """Whether nothing was hung since the period was last made longer: what hangs names an end that holds no more."""
+    """Return the SQL condition that a `Notice` was extended after its last posting, so the paper is out of date."""
     hung = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
     return exists().where(
         NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= hung.correlate(Notice).scalar_subquery()
@@ -63,7 +66,7 @@ def _outdated() -> ColumnElement[bool]:
 
 
 def _wanted() -> ColumnElement[bool]:
-    """Whether what a lot was prepared for still waits for it."""
+    """Return the SQL condition that a `Lot` still needs to be drawn for its purpose."""
     purposes = disclosure_hooks.select_lot_needed.kinds()
     return case(
         *((Lot.purpose == one, disclosure_hooks.select_lot_needed(one)) for one in purposes), else_=true()
@@ -71,12 +74,12 @@ def _wanted() -> ColumnElement[bool]:
 
 
 def is_wanted(lot: Lot) -> bool:
-    """The same of one."""
+    """Return whether the random draw is still needed for its purpose."""
     return bool(db.session.scalar(select(_wanted()).where(Lot.id == lot.id)))
 
 
 def lots_without_number(actor: Actor) -> Sequence[Lot]:
-    """Lots whose number somebody with this role has still to enter: not one they entered first."""
+    """Return the draws whose public number the actor can enter, excluding those where they made the first entry."""
     if not actor.paths(*ENTER_NUMBERS):
         return []
     return db.session.scalars(*_lots_without_number(actor)).all()
@@ -88,7 +91,8 @@ def _lots_without_number(actor: Actor) -> Executable:
         in_or_below(Lot.path, actor.paths(*ENTER_NUMBERS)),
         Lot.drawn_at.is_(None),
         Lot.second_entered_by.is_(None),
-        Lot.purpose != "signers",  # on the council's own line, with the day by which the minutes are signed
+        # listed in the council's own task, with the deadline for signing the minutes
+        Lot.purpose != "signers",
         _wanted(),
         or_(Lot.first_entered_by.is_(None), Lot.first_entered_by != actor.person_id),
     )

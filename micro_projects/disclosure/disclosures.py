@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that this package publishes."""
 
 from __future__ import annotations
 
@@ -211,4 +211,4 @@ CODES = {
     "redaction.ground": redaction_rules.GROUNDS,
     "redaction.offices": redaction_rules.OFFICES,
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Labels for the coded values in these entries, by fact key (see `kernel.disclosure.Codes`)."""

@@ -1,4 +1,4 @@
-"""Forms of notices, objections and lots: shape only."""
+"""Forms for notices, objections and random draws. They validate format only."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ LONGEST = 5000
 
 
 class Object(Form):
-    """What one objects to, and why."""
+    """The form for filing an objection to a notice."""
 
     about = SelectField(
         _l("针对哪一项"),
@@ -62,11 +62,11 @@ class Object(Form):
 
 
 class Enter(Object):
-    """The same, for somebody who came in person or wrote; from the counter it is known who."""
+    """The form a worker uses to enter an objection made in person or by letter."""
 
     resident = HiddenField()
     shielded = BooleanField(_l("不公开我的身份"), description=_l("只有办理人可以查看，每次查看都有记录。"))
-    """Without the limit: it would tell a worker what `NOT_ENTERED` means."""
+    """The description omits the privacy caveat, which would tell a worker what `NOT_ENTERED` means."""
 
     name = StringField(_l("提出人姓名"), [required(_l("请填写提出人的姓名。")), at_most(40)])
     phone = TelField(_l("提出人电话"), [at_most(20)], render_kw={"autocomplete": "off"})
@@ -83,14 +83,14 @@ class Enter(Object):
     submit = SubmitField(_l("登记异议"))
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """The roll says the name of a resident."""
+        """Validate the form, not requiring a name when the objector is a resident on the roll."""
         if self.resident.data:
             self.name.validators = ()
         return super().validate(extra_validators)
 
 
 class Decide(Form):
-    """How an objection ends, with the answer."""
+    """The form for deciding an objection: outcome and public reply."""
 
     outcome = RadioField(_l("认定结果"), [require_choice(_l("请选择认定结果。"))])
     answer = TextAreaField(
@@ -102,7 +102,7 @@ class Decide(Form):
 
 
 class Appeal(Form):
-    """Why the answer is not accepted."""
+    """The form for appealing against the decision on an objection."""
 
     text = TextAreaField(
         _l("不同意答复的理由"), [required(_l("请写不同意的理由。")), at_most(LONGEST)], render_kw={"rows": 4}
@@ -111,7 +111,7 @@ class Appeal(Form):
 
 
 class ReportPosted(Form):
-    """Where the sheet hangs, with a photo."""
+    """The form for reporting where a printed notice was posted, with a photo."""
 
     board = StringField(
         _l("张贴地点"),
@@ -125,7 +125,7 @@ class ReportPosted(Form):
 
 
 class TellDown(Form):
-    """Which sheet is gone or damaged."""
+    """The form for reporting a posted notice as missing or damaged."""
 
     sheet = RadioField(_l("张贴位置"), [require_choice(_l("请选择是哪一处的。"))])
     what = RadioField(_l("问题类型"), [require_choice(_l("请选择不见了，还是看不清。"))])
@@ -133,7 +133,7 @@ class TellDown(Form):
 
 
 class EnterNumber(Form):
-    """The public number of a lot."""
+    """The form for entering a random draw's public number."""
 
     number = StringField(
         _l("公开号码"),

@@ -1,4 +1,4 @@
-"""What notices hears from the packages below, and answers: C1, panels drawn, the desk."""
+"""The disclosure package's hook implementations and event listeners."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(po
 
 
 def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
-    """C1: the frozen pack, in full, with its hash."""
+    """Post notice C1: the cycle's frozen rules in full, with their hash. `supersedes` is the notice it corrects."""
     assert cycle.pack_hash is not None
     answer = objection_queries.upheld_answer(supersedes.id, cycle.id) if supersedes else None
     actions.post_notice(
@@ -61,17 +61,17 @@ def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None 
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """C1, a fact: the answer says what was wrong; the frozen pack goes on notice again, in full."""
+    """Repost the cycle rules (C1) after an upheld objection, with the reply as the correction."""
     post_pack(cycles.by_id(subject_id), by, now, supersedes=notice)
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Until the objection is over, or another panel is drawn."""
+    """Return the SQL condition that a `Lot` is the current panel draw of an undecided objection."""
     return exists().where(Objection.panel_lot_id == Lot.id, Objection.state.in_(("received", "acknowledged")))
 
 
 BINDINGS = (
-    # Bound here because the notifications package is lower and cannot import these events.
+    # Bound here because the notifications package is in a lower layer and cannot import these events.
     disclosure_hooks.entry_disclosed.bind("project", followers.disclosed),
     disclosure_hooks.notice_posted.bind(followers.on_notice),
     disclosure_hooks.select_lot_needed.bind("panel", lot_wanted),

@@ -94,4 +94,4 @@ def notice_released(subject_id: int, notice_kind: str, by: Actor, now: datetime,
 
 @KindEvent
 def lot_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime, /) -> None:
-    """A lot was drawn; the members are in the order drawn. The kind is the lot's purpose."""
+    """A random draw was completed; the members are in the order drawn. The kind is the draw's purpose."""

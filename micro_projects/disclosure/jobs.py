@@ -1,4 +1,4 @@
-"""What the clock does for notices: opens gates, lets rejections stand, escalates. It never decides an objection."""
+"""Scheduled jobs that release and extend notices and escalate or close objections. They never decide one."""
 
 from __future__ import annotations
 
@@ -28,17 +28,17 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.kernel.subject import Subject
 
 HANDLERS_IN_A_TICK = 3
-"""Each takes a long statement."""
+"""How many handlers are checked per scheduler run; each check is an expensive query."""
 
 
 def gates(now: datetime) -> Iterator[Due]:
-    """Every gate that may open now."""
+    """Yield a job item for each notice hold that can be released now."""
     for release in queries.releasable(now):
         yield Due(f"{release.notice_id}:{release.subject_id}", release.due_at)
 
 
 def open_gate(due: Due, now: datetime) -> None:
-    """Open one; refused, and left for the next tick, when an objection or a newer notice came in first."""
+    """Release a subject from its notice hold. Raises `Refused` if an objection or newer notice arrived meanwhile."""
     notice_id, subject_id = map(int, due.key.split(":"))
     require_due(queries.is_releasable(notice_id, subject_id, now))
     subject = db.session.get_one(SubjectRow, subject_id)
@@ -49,14 +49,21 @@ def open_gate(due: Due, now: datetime) -> None:
 
 @dataclass(slots=True)
 class _Asking:
-    """After an act, and in each hour, every handler is asked about: a few in a tick, but all in a process's first."""
+    """The queue of objection handlers to check for conflicts of interest.
+
+    It is refilled after each audited action and every hour. Each scheduler run checks a few; a process's first run
+    checks all.
+    """
 
     since: object = None
     left: list[int] = field(default_factory=list)
     asked: int = 0
 
     def set_aside(self, now: datetime) -> list[Objection]:
-        """Of those whose turn it is; they are asked about again until nothing is left with them."""
+        """Check the next handlers in the queue and return the objections they must be recused from.
+
+        A handler stays in the queue until no such objection is left.
+        """
         first, since = self.since is None, (now.date(), now.hour, newest_act(now))
         if since != self.since:
             self.since, self.left = since, [*dict.fromkeys([*self.left, *bearing.handlers()])]
@@ -72,7 +79,7 @@ def _asking() -> _Asking:
 
 
 def overdue(now: datetime) -> Iterator[Due]:
-    """Objections neither taken up nor decided in time, and those whose handler may no longer."""
+    """Yield a job item for each objection that is overdue or whose handler must be replaced."""
     late = objection_queries.overdue(now)
     yield from _each(late)
     for one in dict.fromkeys([*handling.left_behind(now), *_asking().set_aside(now)]):
@@ -81,7 +88,7 @@ def overdue(now: datetime) -> Iterator[Due]:
 
 
 def escalate(due: Due, now: datetime) -> None:
-    """Hand one on."""
+    """Escalate an overdue objection, or replace its handler if the item's key ends in `:aside`."""
     hand_on = (
         objection_deciding.replace_handler if due.key.endswith(":aside") else objection_deciding.escalate
     )
@@ -89,12 +96,12 @@ def escalate(due: Due, now: datetime) -> None:
 
 
 def unappealed(now: datetime) -> Iterator[Due]:
-    """Rejections whose time for an appeal has run."""
+    """Yield a job item for each rejected objection whose appeal period has expired."""
     return _each(objection_queries.unappealed(now))
 
 
 def lapse(due: Due, now: datetime) -> None:
-    """Let one stand."""
+    """Close a rejected objection that was not appealed in time."""
     objection_deciding.lapse(CLOCK_ACTOR, _objection(due), now)
 
 
@@ -109,38 +116,38 @@ def _objection(due: Due) -> Objection:
 
 
 def outages(now: datetime) -> Iterator[Due]:
-    """Notices an outage fell into; due when it began, so that no gate opens before."""
+    """Yield a job item for each notice owed time for an outage, dated so that it runs before any release."""
     for one in extension_queries.owed():
         yield Due(f"{one.notice.id}:{one.outage.id}", one.outage.starts_at)
 
 
 def after_outage(due: Due, now: datetime) -> None:
-    """Make one longer."""
+    """Extend a notice's period to make up for an outage."""
     notice_id, outage_id = map(int, due.key.split(":"))
     notice, outage = db.session.get_one(Notice, notice_id), db.session.get_one(Outage, outage_id)
     extension_actions.after_outage(CLOCK_ACTOR, notice, outage, now)
 
 
 def holidays(now: datetime) -> Iterator[Due]:
-    """Notices that holidays fell into; due from their posting, so that no gate opens before."""
+    """Yield a job item for each notice affected by new holidays, dated so that it runs before any release."""
     for notice in extension_queries.over_holidays():
         yield Due(f"{notice.id}:{notice.calendar_version}", notice.posted_at)
 
 
 def after_holidays(due: Due, now: datetime) -> None:
-    """Make one longer."""
+    """Extend a notice's period to make up for working days that became holidays."""
     extension_actions.after_holidays(CLOCK_ACTOR, db.session.get_one(Notice, int(due.key.split(":")[0])), now)
 
 
 def never_posted(now: datetime) -> Iterator[Due]:
-    """Notices over that hang on no board."""
+    """Yield a job item for each notice whose period ended while it was on no board."""
     for notice in extension_queries.never_posted(now):
         assert notice.ends_at is not None
         yield Due(str(notice.id), notice.ends_at)
 
 
 def extend_unposted(due: Due, now: datetime) -> None:
-    """Let one run once more."""
+    """Extend the period of a notice that ended while it was on no board."""
     extension_actions.never_posted(CLOCK_ACTOR, db.session.get_one(Notice, int(due.key)), now)
 
 

@@ -1,4 +1,4 @@
-"""A sheet was torn down or cannot be read: anybody may hint, the worker looks, what is found is disclosed."""
+"""Report and confirm that a printed notice is missing or damaged. Confirmed reports are published."""
 
 from __future__ import annotations
 
@@ -30,7 +30,11 @@ HINT = N_("有人说公示%(notice)s贴在%(board)s的那一张不见了或看�
 
 
 def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> None:
-    """Say that a sheet is gone or damaged: a worker's word is disclosed at once, anybody else's is a hint to them."""
+    """Report a posted notice as missing or damaged (`what`).
+
+    A community worker's report is published at once; anyone else's notifies the workers to go and check. Raises
+    `Refused` if the copy is already down, the period is over, or this person's report is still pending.
+    """
     permit(by, "notice.tell_down", notice.place_id, notice.path)
     require(what in rules.WHAT and hung.found is None, rules.NOT_HANGING)
     require(not seems_over(notice, now), DAYS_OWED)
@@ -54,7 +58,11 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
 
 
 def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> None:
-    """The worker has looked: it is so since it was first said, and disclosed; or the sheet hangs as it should."""
+    """Record a worker's inspection of a posted notice that was reported missing or damaged.
+
+    If `down`, publish it as down since the first report; otherwise dismiss the reports. Raises `Refused` if none is
+    pending.
+    """
     permit(by, "notice.look_down", notice.place_id, notice.path)
     waiting = queries.hints(hung.report.id)
     require(waiting and hung.found is None, rules.NOTHING_TOLD)

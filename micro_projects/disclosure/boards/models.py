@@ -1,4 +1,4 @@
-"""Sheets that no longer hang, or cannot be read: who said so, and what the worker found."""
+"""The table of reports about missing or damaged printed notices."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ _WHAT = ", ".join(f"'{what}'" for what in WHAT)
 
 
 class SheetDown(Base):
-    """One word about one sheet on one board: a hint until a worker has looked, then found so or not."""
+    """A report that a posted notice is missing or damaged, pending until a worker confirms or dismisses it."""
 
     __tablename__ = "sheet_down"
     __table_args__ = (
@@ -41,15 +41,15 @@ class SheetDown(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     report_id: Mapped[int] = mapped_column(ForeignKey("posting_report.id"), index=True)
-    """The sheet: the report of its being hung."""
+    """The posting report that identifies the printed copy."""
     what: Mapped[str]
     told_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     told_at: Mapped[datetime]
-    """Since when it counts as down, once found so."""
+    """When it was reported. If confirmed, the copy counts as down from this time."""
     seen_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     seen_at: Mapped[datetime | None]
     found: Mapped[bool | None]
-    """Whether the worker found it so; None while nobody has looked."""
+    """Whether the worker confirmed the report; None while it is pending."""
 
 
 never_deleted("sheet_down")

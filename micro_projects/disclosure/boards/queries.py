@@ -1,4 +1,4 @@
-"""Which sheets hang, which are said to be down, and the boards a place is known to have."""
+"""Queries on posted notices, reports that they are down, and a community's notice boards."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
 
 KNOWN = 12
-"""Boards offered."""
+"""The maximum number of board names suggested in the form."""
 
 
 def hangs() -> ColumnElement[bool]:
-    """Of a `Notice` in a query: a sheet of it hangs on some board."""
+    """Return the SQL condition that a `Notice` is posted on at least one board."""
     return exists().where(PostingReport.notice_id == Notice.id, ~_found())
 
 
 def hinted() -> ColumnElement[bool]:
-    """Of a `Notice` in a query: somebody said a sheet of it is down, and no worker has looked yet."""
+    """Return the SQL condition that a `Notice` has an unchecked report of a missing or damaged copy."""
     return exists().where(
         PostingReport.notice_id == Notice.id,
         SheetDown.report_id == PostingReport.id,
@@ -36,7 +36,7 @@ def _found() -> ColumnElement[bool]:
 
 
 def last_fell() -> Subquery:
-    """By notice: when the last of its sheets that were found down went."""
+    """Return a subquery of `notice_id` and `at`, the latest time a copy of that notice was confirmed down."""
     return (
         select(PostingReport.notice_id.label("notice_id"), func.max(SheetDown.told_at).label("at"))
         .join(SheetDown, and_(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True)))
@@ -46,7 +46,7 @@ def last_fell() -> Subquery:
 
 
 def down_since(notice: Notice) -> datetime | None:
-    """Since when no sheet of a notice hangs; None while one does, and before the first was hung."""
+    """Return since when a notice has been on no board; None if it is posted now or never was."""
     if db.session.scalar(select(Notice.id).where(Notice.id == notice.id, hangs())) is not None:
         return None
     fell = last_fell()
@@ -54,7 +54,7 @@ def down_since(notice: Notice) -> datetime | None:
 
 
 class Hung(NamedTuple):
-    """One sheet on one board: what was found of it, and how many hints wait for the worker."""
+    """A posted copy of a notice, with the confirmed report that it is down (if any) and its pending report count."""
 
     report: PostingReport
     found: SheetDown | None
@@ -62,7 +62,7 @@ class Hung(NamedTuple):
 
 
 def unlooked() -> ScalarSelect[int]:
-    """How many hints about a hung sheet the worker has not looked into, in a query of posting reports."""
+    """Return a correlated subquery counting the unchecked damage reports on a `PostingReport`."""
     return (
         select(func.count())
         .where(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(None))
@@ -72,7 +72,7 @@ def unlooked() -> ScalarSelect[int]:
 
 
 def hung(notice_id: int) -> Sequence[Hung]:
-    """Every sheet of a notice ever hung, oldest first: one statement."""
+    """Return every copy of a notice ever posted on a board, oldest first, in one query."""
     query = (
         select(PostingReport, SheetDown, unlooked())
         .outerjoin(SheetDown, and_(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True)))
@@ -83,13 +83,13 @@ def hung(notice_id: int) -> Sequence[Hung]:
 
 
 def hints(report_id: int) -> Sequence[SheetDown]:
-    """What was said of a sheet and nobody has looked at, oldest first."""
+    """Return the unchecked reports that a posted copy is missing or damaged, oldest first."""
     query = select(SheetDown).where(SheetDown.report_id == report_id, SheetDown.found.is_(None))
     return db.session.scalars(query.order_by(SheetDown.told_at, SheetDown.id)).all()
 
 
 def boards(place_id: int) -> Sequence[str]:
-    """The boards named in a place's earlier reports, the last used first."""
+    """Return the board names from an area's earlier posting reports, most recently used first."""
     return db.session.scalars(*_select_boards(place_id)).all()
 
 

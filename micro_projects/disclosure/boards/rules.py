@@ -1,4 +1,4 @@
-"""When a sheet that was torn down makes its notice's period longer: pure. The measure is *our default*."""
+"""Pure rules for when a missing printed notice extends its period. The threshold is this project's default."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ NOTHING_TOLD = Refusal(
 
 
 def whole_day(since: datetime, until: datetime, calendar: Calendar) -> bool:
-    """Whether a whole working day, from 0:00 to 24:00 of the place, lies between the two."""
+    """Return whether a full working day (0:00 to 24:00 local time) lies between `since` and `until`."""
     first = since.astimezone(calendar.zone)
     day = first.date() if first.time() == datetime.min.time() else first.date() + timedelta(days=1)
     while midnight(day, calendar.zone, 1) <= until:

@@ -1,4 +1,4 @@
-"""Telling that a sheet no longer hangs or cannot be read, and what the worker says who has looked."""
+"""Pages for reporting a missing or damaged printed notice and recording the worker's inspection."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.web.preview import publish
 @bp.get("/notices/<code>/down")
 @allow("notice.tell_down")
 def down_form(code: str) -> Any:
-    """The form: which sheet, what is wrong with it."""
+    """Show the form for reporting a posted notice as missing or damaged."""
     one = queries.notice(code)
     return _page(one, _offered(TellDown(), down_queries.hung(one.id)))
 
@@ -37,7 +37,7 @@ def down_form(code: str) -> Any:
 @bp.post("/notices/<code>/down")
 @allow("notice.tell_down")
 def tell_down(code: str) -> Any:
-    """Somebody says that a sheet is gone or damaged."""
+    """Handle a report that a posted notice is missing or damaged."""
     one = queries.notice(code)
     form = _offered(TellDown(), down_queries.hung(one.id))
     return handle_form(
@@ -52,7 +52,7 @@ def tell_down(code: str) -> Any:
 @bp.post("/notices/<code>/down/<int:nth>/<any(down, hangs):word>")
 @allow("notice.look_down")
 def look_down(code: str, nth: int, word: str) -> Any:
-    """The worker has looked."""
+    """Record that a worker found the `nth` posted copy missing (`down`) or intact (`hangs`)."""
     with publish() as at:
         one = queries.notice(code)
         hung = _nth(one, nth)
@@ -64,7 +64,7 @@ def look_down(code: str, nth: int, word: str) -> Any:
 
 @bp.app_template_global()
 def hints_shown(report_id: int) -> str:
-    """For the button that says a sheet hangs: it answers these hints, and none that comes later."""
+    """Return a version hash of a copy's pending damage reports, so that dismissing them ignores later ones."""
     return hash_version(_hints(report_id))
 
 
@@ -73,7 +73,7 @@ def _hints(report_id: int) -> str:
 
 
 def _nth(one: Notice, nth: int) -> Hung:
-    """The how-many-eth sheet that was hung, from 1."""
+    """Return the `nth` posted copy of a notice, counting from 1. Raises `Refused` if there is none."""
     every = down_queries.hung(one.id)
     return require_found(every[nth - 1] if 0 < nth <= len(every) else None, down_rules.NOT_HANGING)
 

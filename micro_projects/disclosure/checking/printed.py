@@ -1,7 +1,7 @@
-"""The page that checks on the phone: what a QR code on paper says, and the one file to keep or to host elsewhere.
+"""Build the QR code URL for printed notices, the verification script and the standalone `check.html`.
 
-The script is readable source (static/js/checking, one module for each part of the check) put together without a
-build: `import` lines and the word `export` are left out, so every name at the top of a module is used once among all.
+The modules in static/js/checking are concatenated without a build step: `import` lines and the `export` keyword are
+removed, so top-level names must be unique across modules.
 """
 
 from __future__ import annotations
@@ -32,43 +32,43 @@ MODULES = (
     "showing",
     "start",
 )
-"""Lowest first."""
+"""The script's modules in dependency order."""
 ED25519 = "noble-ed25519-3.2.0.js"
 ENGLISH = "disclosure/check.po"
-"""It has all of `WORDS`, also those that other files have too."""
+"""The catalogue that translates all of `WORDS`, including messages that other catalogues also have."""
 _IMPORT = re.compile(r"^import [^;]*;\n", re.M)
 _EXPORT = re.compile(r"^export (?=const|function|async|class)", re.M)
 _EXPORTED = re.compile(r"^export \{([^}]*)\};$", re.M)
 _STATIC = re.compile(r"^ +static \w+;\n", re.M)
-"""Fields that the vendored class declares and sets later: iOS 14 before 14.5 cannot read the declaration."""
+"""Static field declarations in the vendored class. It assigns them later, and iOS before 14.5 cannot parse them."""
 
 
 def fingerprint(public: bytes) -> str:
-    """A log key's 32 public bytes as a sheet's address says them: the first 16 bytes of their SHA-256, 32 digits."""
+    """Return a log key's fingerprint for QR codes: the first 16 bytes of its SHA-256, as 32 hex digits."""
     return note.fingerprint(public).replace(" ", "")
 
 
 def fragment(content: bytes, size: int, root: bytes, public: bytes) -> str:
-    """What a sheet says of its disclosure: content hash, a signed size and root that hold it, the log's key."""
+    """Return the QR code's URL fragment: content hash, signed log size and root, and key fingerprint."""
     return f"h={content.hex()}&s={size}&r={root.hex()}&k={fingerprint(public)}"
 
 
 def address(
     base_url: str, log: str, index: int, content: bytes, size: int, root: bytes, public: bytes
 ) -> str:
-    """The address in a sheet's QR code (docs/evidence.md)."""
+    """Return the verification URL encoded in a printed notice's QR code."""
     return f"{base_url.rstrip('/')}/v/{log}/{index}#{fragment(content, size, root, public)}"
 
 
 def words(lang: str, *, script: bool = True) -> dict[str, str]:
-    """The page's words of a language, ``zh`` or ``en``: those the script uses, or all."""
+    """Return the verification page's messages by key in `zh` or `en`; with `script`, only those the script uses."""
     keys = FOR_THE_SCRIPT if script else WORDS
     return {key: in_english(WORDS[key], ENGLISH) if lang == "en" else WORDS[key] for key in keys}
 
 
 @cache
 def script() -> str:
-    """The whole check as one module: the vendored Ed25519 under its own name, then ours."""
+    """Return the verification script as one JavaScript module: the vendored Ed25519 library, then our modules."""
     vendored = (TOP / "static" / "vendor" / ED25519).read_text(encoding="utf-8")
     kept = _EXPORTED.sub(r"return {\1};", _STATIC.sub("", vendored))
     pieces = [f"const ed25519 = (() => {{\n{kept}}})();\n"]
@@ -79,12 +79,12 @@ def script() -> str:
 
 
 def script_hash() -> str:
-    """For the script's address: it changes when the script does."""
+    """Return a short hash of the verification script, for cache busting in its URL."""
     return hashlib.sha256(script().encode()).hexdigest()[:12]
 
 
 def policy() -> str:
-    """What check.html may do: its own script and style, and asking the logs it is pointed at; nothing else."""
+    """Return the Content-Security-Policy of `check.html`: only its inline script and style, and HTTP(S) fetches."""
     return (
         f"default-src 'none'; script-src {_source(_script_block())}; style-src {_source(_style_block())}; "
         "connect-src http: https:; base-uri 'none'; form-action 'none'"
@@ -93,7 +93,10 @@ def policy() -> str:
 
 @cache
 def page_bytes() -> bytes:
-    """check.html: script, Ed25519, style and both languages in one file, the same bytes for the same program."""
+    """Return the standalone `check.html`, with script, style and both languages inlined.
+
+    The bytes are reproducible for a given release.
+    """
     environment = Environment(loader=FileSystemLoader(TOP / "templates"), autoescape=True)
     page = environment.get_template("disclosure/check_file.html").render(
         policy=policy(),
@@ -106,7 +109,7 @@ def page_bytes() -> bytes:
 
 
 def page_hash() -> str:
-    """The SHA-256 of check.html, as sheets print it."""
+    """Return the SHA-256 of `check.html` in hex, as shown on printed notices."""
     return hashlib.sha256(page_bytes()).hexdigest()
 
 

@@ -1,4 +1,4 @@
-"""What the page that checks asks beside the published forms: where a withheld part is accounted for."""
+"""Queries that let the verification page find the log entry justifying a redacted part."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from micro_projects.extensions import db
 
 
 class At(NamedTuple):
-    """Where an entry is."""
+    """The position of a log entry: log code and index."""
 
     log: str
     number: int
 
 
 def redactions_of(entry: LogEntry, log: str) -> dict[str, At]:
-    """The newest redaction entry for each part of a disclosure that one names: one statement."""
+    """Return the position of the newest redaction entry for each redacted part of `entry`, in one query."""
     query = (
         select(Log.code, LogEntry.index, ContentPart.body)
         .join(Log, Log.id == LogEntry.log_id)

@@ -1,4 +1,4 @@
-"""Checking on the phone: the address printed on sheets, its script, and the one file to keep or to host elsewhere."""
+"""Routes for in-browser verification: the QR code's target, its script and the standalone file."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.web.i18n.locale import language
 @bp.get("/v/<log>/<int:index>")
 @allow("disclosure.read")
 def check(log: str, index: int) -> Any:
-    """The address printed on sheets. It answers for an entry that is not there as well: the script says so."""
+    """Show the verification page for a log entry. It also renders for a missing entry, which the script reports."""
     row = page_queries.log(log)
     return render_template(
         "disclosure/check.html",
@@ -36,7 +36,7 @@ def check(log: str, index: int) -> Any:
 @bp.get("/disclosures/<log>/<int:index>/withheld.json")
 @allow("disclosure.read")
 def withheld(log: str, index: int) -> Any:
-    """Which redaction entries name parts of a disclosure as withheld: the reader looks at them itself."""
+    """Return JSON locating the redaction entry for each redacted part, so that the client can verify it."""
     named = check_queries.redactions_of(page_queries.leaf(log, index).entry, log)
     parts = {name: {"log": at.log, "index": at.number} for name, at in named.items()}
     return _readable(jsonify(log=log, index=index, parts=parts))
@@ -45,7 +45,7 @@ def withheld(log: str, index: int) -> Any:
 @bp.get("/log/<log>/witnesses")
 @allow("disclosure.read")
 def witnesses(log: str) -> Any:
-    """The key lines of the witnesses named for the logs: who checks seriously asks the witnesses for them."""
+    """Return the registered witnesses' public keys as text. A careful verifier gets them from the witnesses."""
     page_queries.log(log)
     lines = "".join(f"{verifier.line}\n" for verifier in log_queries.witness_keys())
     return _readable(Response(lines, mimetype="text/plain"))
@@ -62,7 +62,7 @@ def _readable(answer: Response) -> Response:
 @bp.get("/check.js")
 @allow("disclosure.read")
 def check_script() -> Any:
-    """The check as one readable script: the same text as in the file."""
+    """Serve the verification script, identical to the one inlined in `check.html`."""
     answer = Response(checking.script(), mimetype="text/javascript")
     if request.args.get("v") == checking.script_hash():
         answer.headers["Cache-Control"] = "public, max-age=31536000, immutable"
@@ -72,7 +72,7 @@ def check_script() -> Any:
 @bp.get("/check.html")
 @allow("disclosure.read")
 def check_file() -> Any:
-    """The one file, byte for byte as its hash is printed."""
+    """Serve the standalone `check.html`, matching the hash shown on printed notices."""
     answer = Response(checking.page_bytes(), mimetype="text/html")
     answer.headers["Content-Security-Policy"] = f"{checking.policy()}; frame-ancestors 'none'"
     answer.headers["Cache-Control"] = "public, no-cache"

@@ -1,7 +1,7 @@
-"""What the page that checks on the phone says: by key, for the script (static/js/checking) and both its pages.
+"""Messages for the verification script (static/js/checking) and its two pages, by key.
 
-`title_<step>` and `proves_<step>`: what a step is and what it proves, no more; `is_<word>`: how it came out;
-`verdict_<verdict>`: the answer; `value_<label>`: what is shown when a step is opened.
+`title_<step>` and `proves_<step>` name a step and what it proves; `is_<outcome>` is its result; `verdict_<verdict>`
+is the overall result; `value_<label>` labels a value in an expanded step.
 """
 
 from __future__ import annotations
@@ -200,5 +200,5 @@ ALONE = {
 }
 
 WORDS: dict[str, str] = {**ANSWERS, **STEPS, **OUTCOMES, **VALUES, **AROUND, **ALONE}
-"""Chinese message ids by key; English by the catalogue."""
+"""Chinese message ids by key. The English comes from the catalogue."""
 FOR_THE_SCRIPT = (*ANSWERS, *STEPS, *OUTCOMES, *VALUES)

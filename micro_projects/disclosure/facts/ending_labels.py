@@ -1,4 +1,4 @@
-"""What the keys of facts about how a project ends, and about the lists around it, are called."""
+"""Labels for fact keys about project completion and the related lists."""
 
 from __future__ import annotations
 
@@ -27,4 +27,4 @@ AT = {
     "faults": {"due_at": N_("整改期限"), "item": N_("哪一项"), "reason": N_("哪里不合格")},
     "variations": {"days": N_("工期变化（天）"), "fen": N_("金额变化"), "number": N_("第几号变更")},
 }
-"""The same, by the key they stand under (`places.LABELS_AT`)."""
+"""Labels that apply only under a given parent key (see `places.LABELS_AT`)."""

@@ -1,4 +1,4 @@
-"""What the keys of disclosed facts are called: one table for every package's disclosures (docs/disclosures.md)."""
+"""Labels for the fact keys in log entries, shared by all packages."""
 
 from __future__ import annotations
 

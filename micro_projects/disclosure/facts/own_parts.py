@@ -1,7 +1,7 @@
-"""What a natural person is called, and what one wrote, as parts of their own: each can be withheld by itself.
+"""Pure helpers that store personal names and user text as separate, individually redactable parts.
 
-A caller marks them where they stand in the facts, ``{"released_by": person(name), "comment": said(words)}``;
-in the log the facts hold ``{"part": "person-1"}``, and the words are a part with a salt of its own. Pure.
+Callers mark values in the facts: `{"released_by": mark_person_name(name), "comment": mark_user_text(text)}`. The
+logged facts then hold a reference such as `{"part": "person-1"}`, and the text becomes a part with its own salt.
 """
 
 from __future__ import annotations
@@ -12,30 +12,33 @@ from typing import Any
 
 
 class OwnPart(str):
-    """A text of the facts that becomes a part; to everybody else it is the text."""
+    """A string marked for storage as a separate part of a log entry. It otherwise behaves as a plain string."""
 
     __slots__ = ("about",)
     about: str
 
     def __new__(cls, text: str, about: str) -> OwnPart:
-        """`about` is the first word of the part's name."""
+        """Create the marked string; `about` is the prefix of the part's name."""
         made = super().__new__(cls, text)
         made.about = about
         return made
 
 
 def mark_person_name(name: str) -> str:
-    """A natural person's name, which may have to be withheld one day."""
+    """Mark a person's name in an entry's facts so that it can be redacted separately."""
     return OwnPart(name, "person") if name else ""
 
 
 def mark_user_text(words: str) -> str:
-    """What somebody wrote in their own words."""
+    """Mark user-written text in an entry's facts so that it can be redacted separately."""
     return OwnPart(words, "said") if words else ""
 
 
 def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
-    """The facts with references instead, and the texts they refer to, numbered as they stand, keys in order."""
+    """Replace marked strings in `facts` with part references; return the new facts and the texts by part name.
+
+    Parts are numbered in order of appearance, with keys sorted.
+    """
     parts: dict[str, str] = {}
     counts: dict[str, int] = {}
 
@@ -50,7 +53,7 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
         if isinstance(value, Mapping):
             return {key: walk(value[key]) for key in sorted(value)}
         if isinstance(value, list | tuple):
-            plain = {*map(type, value)} == {str}  # tens of thousands of codes may be listed
+            plain = {*map(type, value)} == {str}  # fast path: a list may hold tens of thousands of codes
             return list(value) if plain else [walk(item) for item in value]
         return value
 
@@ -58,7 +61,7 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
 
 
 class Withheld(str):
-    """Stands where a part was withheld: empty to a program, said in words to a reader."""
+    """The placeholder for a redacted part: an empty string that pages display as "redacted"."""
 
     __slots__ = ()
 
@@ -67,7 +70,7 @@ WITHHELD = Withheld()
 
 
 def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:
-    """The facts with each reference's text; `WITHHELD` where there is none any more."""
+    """Return `facts` with each part reference replaced by its text, or by `WITHHELD` if it is redacted."""
     if isinstance(facts, dict):
         if is_reference(facts):
             text = texts.get(facts["part"])
@@ -79,12 +82,12 @@ def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:
 
 
 def is_reference(value: Mapping[str, Any]) -> bool:
-    """Whether a dict of the facts only names a part."""
+    """Return whether a dict in the facts is a part reference such as `{"part": "person-1"}`."""
     return len(value) == 1 and isinstance(value.get("part"), str)
 
 
 def whole_facts(parts: Mapping[str, bytes]) -> dict[str, Any]:
-    """A disclosure's facts with each name and own word in its place; what was withheld is empty."""
+    """Return an entry's facts with names and user text filled in from its parts. Redacted values are empty."""
     if "facts" not in parts:
         return {}
     own = {name: body.decode() for name, body in parts.items() if name.startswith(("said-", "person-"))}

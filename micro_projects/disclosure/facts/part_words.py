@@ -1,4 +1,4 @@
-"""What the parts of a disclosure are called, for people."""
+"""Display names for the parts of a log entry."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _NUMBER = re.compile(r"([a-z]+)-([0-9]+)")
 
 
 def part_name(name: str) -> str:
-    """A part's name as people read it; a file's as it is written."""
+    """Return the translated display name of an entry's part, or `name` itself if it has none."""
     found = _NUMBER.fullmatch(name)
     if found and found[1] in NUMBERED:
         return str(_(NUMBERED[found[1]], n=found[2]))
@@ -43,6 +43,6 @@ def part_name(name: str) -> str:
 
 
 def in_order(name: str) -> tuple[str, int]:
-    """For sorting as people count: 2 before 10."""
+    """Return a natural sort key for a part name, so that `photo-2` comes before `photo-10`."""
     found = _NUMBER.fullmatch(name)
     return (found[1], int(found[2])) if found else (name, 0)

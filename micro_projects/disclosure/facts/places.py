@@ -1,6 +1,6 @@
-"""What a key means where it stands: the same word of the facts is told differently in an invoice and in a lot.
+"""Context-specific labels and formats for fact keys: `number` differs between an invoice and a draw.
 
-Looked up by the kind of the disclosure for what stands at the top, else by the key it stands under.
+Top-level keys are looked up by entry kind, nested keys by their parent key.
 """
 
 from __future__ import annotations
@@ -95,21 +95,21 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
     "seat.vacant_overdue": _SEAT | {"due_on": N_("最晚哪天补选")},
     "session.minutes": {"reservation": N_("签署人是否有保留意见")},
 }
-"""Labels other than the usual one (`labels.LABELS`)."""
+"""Overrides of the default labels in `labels.LABELS`."""
 
 ENDS = frozenset("appeal_until closes closes_at due_at ended_at ends_at reply_until until".split())
-"""Instants that are the end of a time: midnight is 24:00 of the last day."""
+"""Keys that hold deadlines. Midnight is shown as 24:00 on the last day."""
 SHARES = frozenset(
     (
         "least_share min_turnout overshoot penalty_most_share penalty_share retention_share "
         "share_high share_low solved_from"
     ).split()
 )
-"""Whole numbers that are hundredths of a per cent."""
+"""Keys whose integers are hundredths of a per cent."""
 CHANGES = frozenset({("notice.E6", "fen"), ("variations", "fen")})
-"""Sums that say how much more or less it became."""
+"""(context, key) pairs whose amounts are increases or decreases."""
 TENTHS = frozenset({"satisfaction"})
-"""Whole numbers that are tenths."""
+"""Keys whose integers are tenths."""
 
 COLUMNS: Mapping[str, tuple[str, ...]] = {
     "by_act": ("act", "fen", "from", "to"),
@@ -140,4 +140,4 @@ COLUMNS: Mapping[str, tuple[str, ...]] = {
     "tied": ("name", "why", "other", "role", "person"),
     "vote": ("yes", "no", "abstain"),
 }
-"""In which order the keys under one are told, where another than the usual one reads better."""
+"""The display order of keys by context, where it differs from the default."""

@@ -1,4 +1,4 @@
-"""One disclosed value as people read it: its label where it stands, its text, how it is set."""
+"""Labels and display formats for individual values in a log entry's facts."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ SUBJECTS = {
     "round": N_("投票轮次"),
     "session": N_("会议"),
 }
-"""The kinds of subject that facts name as ``kind:code``."""
+"""Labels for the subject kinds that appear in facts as `kind:code`."""
 
 
 @dataclass(frozen=True, slots=True)
 class FormattedFact:
-    """One value: its text and how it is set: ``text``, ``prose``, ``hash``, ``code``, ``number``, ``money``."""
+    """A value's display text and its style: `text`, `prose`, `hash`, `code`, `number` or `money`."""
 
     text: str
     kind: str = "text"
@@ -43,18 +43,18 @@ class FormattedFact:
 
 @dataclass(frozen=True, slots=True)
 class Where:
-    """Where a value stands: in a disclosure of which kind, and under which key of it when it is nested."""
+    """The context of a fact: its entry kind and, if nested, its parent key."""
 
     kind: str = ""
     key: str = ""
 
     def under(self, key: str) -> Where:
-        """Inside what stands under `key`."""
+        """Return the context for values nested under `key`."""
         return Where(self.kind, key)
 
     @property
     def named(self) -> str:
-        """The key, else the kind: by what the tables of places go."""
+        """Return the name used to look up context-specific labels: the parent key, or else the entry kind."""
         return self.key or self.kind
 
 
@@ -62,14 +62,14 @@ NOWHERE = Where()
 
 
 def label(key: str, at: Where = NOWHERE) -> str:
-    """A key as people read it, where it stands; an unknown one as it is written, spaced."""
+    """Return the translated label of a fact key in context `at`; an unknown key has its underscores replaced."""
     if key in LABELS_AT.get(at.named, ()):
         return str(_(LABELS_AT[at.named][key]))
     return _(LABELS[key]) if key in LABELS else key.replace("_", " ")
 
 
 def format_fact(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact:
-    """One plain value."""
+    """Format one scalar fact for display, as money, a date, a coded label or text according to its key and type."""
     if isinstance(value, bool):
         return FormattedFact(_("是") if value else _("否"))
     if isinstance(value, int):

@@ -1,7 +1,7 @@
-"""Disclosed facts as people read them: lines, tables and cards from canonical JSON, by table and not by kind.
+"""Turn a log entry's JSON facts into lines, tables and cards, using lookup tables shared by all entry kinds.
 
-Nothing disclosed is left out, but on request the end of a list as long as a roll. Raw JSON is never shown. Every key
-and code of the schemas has its word; a key without one is a code or a date of its own.
+Everything is shown, except that very long lists can be truncated on request. Raw JSON is never shown. Every key and
+code in the schemas has a label; an unlabelled key is itself a code or a date.
 """
 
 from __future__ import annotations
@@ -26,29 +26,29 @@ from micro_projects.web.formatting import day
 __all__ = ["PERIOD", "Block", "FormattedFact", "Table", "block", "format_fact", "overview", "with_titles"]
 
 PERIOD = frozenset({"notice", "period"})
-"""Facts of a notice's period, which its page shows by themselves."""
+"""Fact keys about a notice's period, which the notice page shows separately."""
 LONG, BEGINNING = 300, 20
-"""Of a list of more plain values than the first, a page or a sheet has as many as the second."""
+"""In short mode, a list of more than `LONG` values is cut to its first `BEGINNING`."""
 
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """Rows of the same plain facts."""
+    """A titled table of formatted facts."""
 
     title: str
     columns: Sequence[tuple[str, str]]
-    """(label, kind)."""
+    """A (label, style) pair per column."""
     rows: Sequence[Sequence[FormattedFact | None]]
 
     @property
     def hashed(self) -> list[int]:
-        """The numbers of the columns with fingerprints."""
+        """Return the indexes of the columns that contain hashes."""
         return sorted({n for row in self.rows for n, cell in enumerate(row) if cell and cell.kind == "hash"})
 
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """Some facts under a title, and what belongs below them."""
+    """A titled group of formatted facts, with its tables and nested groups."""
 
     title: str = ""
     lines: Sequence[tuple[str, FormattedFact]] = ()
@@ -56,11 +56,11 @@ class Block:
     tables: Sequence[Table] = ()
     inner: Sequence[Block] = field(default=())
     versions: str = ""
-    """The code of the proposal whose text, in one of its versions, these facts are of."""
+    """The proposal's code if these facts quote a version of its text; otherwise empty."""
 
     @property
     def empty(self) -> bool:
-        """Whether there is nothing to show."""
+        """Return whether the block has nothing to show."""
         return not (self.lines or self.prose or self.tables or self.inner)
 
 
@@ -72,7 +72,10 @@ def block(
     *,
     short: bool = False,
 ) -> Block:
-    """All of `facts` as people ask for them, plain ones first; `at` is where they stand. `short`: see `LONG`."""
+    """Format `facts` as a `Block` for display, omitting empty values and the keys in `without`.
+
+    `at` is the context for labels. `short` truncates lists longer than `LONG`.
+    """
     lines: list[tuple[str, FormattedFact]] = []
     prose: list[tuple[str, FormattedFact]] = []
     tables: list[Table] = []
@@ -84,7 +87,8 @@ def block(
     for key, value in sorted(facts.items(), key=lambda pair: _order(pair[0], at)):
         if key in without or _nothing(value):
             continue
-        if key == "text" and isinstance(value, dict):  # a proposal's own words belong to it, not below it
+        # show a proposal's text inline rather than as a nested block
+        if key == "text" and isinstance(value, dict):
             words = block(value, at=at.under(key))
             lines += words.lines
             prose += words.prose
@@ -106,7 +110,7 @@ def _versions_of(facts: Mapping[str, Any]) -> str:
 
 
 def _days(facts: Mapping[str, Any]) -> Table | None:
-    """The calendar's days off and worked weekends with what they are called, a line each."""
+    """Return a table of holidays and working weekends, or None if the facts do not describe a calendar."""
     days, names = facts.get("days"), facts.get("names")
     if not isinstance(days, dict) or not isinstance(names, dict) or not all(map(DATE.fullmatch, days)):
         return None
@@ -123,7 +127,7 @@ def _days(facts: Mapping[str, Any]) -> Table | None:
 
 
 def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """The facts, with what each project of a vote is called: disclosed are its code and the hash of its text."""
+    """Return a copy of the facts with a title added to each voted project; the log has only code and text hash."""
     listed = facts.get("projects")
     rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
     codes = [row["code"] for row in rows if isinstance(row.get("code"), str)]
@@ -169,7 +173,7 @@ def _order(key: str, at: Where) -> tuple[int, str]:
 
 
 def _flat(key: str, value: Any, at: Where) -> str:
-    """Plain values of a list in a row; what is nested in it, too."""
+    """Format a value, including nested lists and dicts, as one line of text."""
     if isinstance(value, list):
         return str(_("、").join(_flat(key, v, at) for v in value))
     if isinstance(value, dict):
@@ -190,13 +194,13 @@ def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:
     if key in MAPS or key in BOOLEANS:
         lines = [(_own_key(key, k, at), _of_map(key, v, at)) for k, v in sorted(value.items())]
         return Block(label(key), lines)
-    if key in disclosure_codes:  # by random codes: what each stands for
+    if key in disclosure_codes:  # keyed by random draw codes: show what each represents
         return Block(label(key), [(k, format_fact(key, v, at)) for k, v in sorted(value.items())])
     return block(value, label(key), at=at.under(key))
 
 
 def _own_key(key: str, own: str, at: Where) -> str:
-    """A key of a dict by code or by date."""
+    """Return the label for `own`, a date or code used as a key in the dict under `key`."""
     if DATE.fullmatch(own):
         return day(datetime.fromisoformat(own).date())
     return str(_(disclosure_codes.word(MAPS[key], own, at.kind) or own))
@@ -228,7 +232,7 @@ def _listed(
 
 
 def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> Table:
-    """Dicts of plain values as a table; a column is there when some row has it."""
+    """Build a table from dicts of scalar values, with a column for each key that has a value in any row."""
     there = at.under(key)
     keys = sorted(
         {k for row in rows for k, v in row.items() if v is not None}, key=lambda k: _order(k, there)
@@ -248,7 +252,7 @@ def _cell(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact | None:
 
 
 def overview(facts: Mapping[str, Any]) -> Table | None:
-    """What a notice speaks of at a glance, a line each: for its page's top and the A4 sheet."""
+    """Return a summary table of a notice's proposals for its page and printout, or None if it lists none."""
     listed = facts.get("proposals")
     rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
     if not rows:
@@ -292,7 +296,7 @@ def _votes(vote: Any) -> FormattedFact | None:
 
 
 def heading(row: Mapping[str, Any]) -> str:
-    """What a card is called: the title of what it is about, with its code."""
+    """Return the heading of a fact card: the row's code and title, or an empty string if it has neither."""
     text = row.get("text")
     title = row.get("title") or (text.get("title") if isinstance(text, dict) else "") or row.get("name") or ""
     code = row.get("proposal") or row.get("code") or ""

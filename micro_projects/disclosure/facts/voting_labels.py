@@ -1,4 +1,4 @@
-"""What the keys of facts disclosed about a vote of residents are called: ballots, paper, keys, the count."""
+"""Labels for fact keys about resident votes: ballots, paper voting, keys and the tally."""
 
 from __future__ import annotations
 
@@ -90,4 +90,4 @@ LABELS = {
     "voting_codes": N_("投票码和现场码"),
     "winners": N_("入选项目"),
 }
-"""Some are used by other packages too; one key has one name everywhere."""
+"""Other packages use some of these too; a key has the same default label everywhere."""

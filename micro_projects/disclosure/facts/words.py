@@ -1,6 +1,6 @@
-"""How disclosed facts are told: which keys hold money, long texts, dicts by code.
+"""Which fact keys hold money, long text or dicts keyed by code.
 
-Labels stand beside; what codes are called comes from the packages (`kernel.disclosure.disclosure_codes`).
+Each package supplies the labels of its codes through `kernel.disclosure.disclosure_codes`.
 """
 
 from __future__ import annotations
@@ -11,17 +11,17 @@ from micro_projects.kernel.refusal import N_
 __all__ = ["BOOLEANS", "LABELS", "LONG", "MAPS", "MONEY"]
 
 BOOLEANS = {"days": (N_("上班"), N_("放假"))}
-"""Keys whose yes and no have words of their own."""
+"""Keys with their own labels for true and false."""
 MAPS = {"arguments": "argument", "balances": "from", "found": "check", "turnout": "channels"}
-"""Keys that hold a dict by code → the key under which its codes have their words."""
+"""For each key that holds a dict keyed by code, the key under which those codes are labelled."""
 MONEY = frozenset(
     "add_step advance amount back balances bank_paid bank_received budget contracted cost estimate fen ledger_paid "
     "ledger_received limit others owed paid paid_this_month penalty penalty_was planned price public reclaim remainder "
     "retention spent supplements yearly_cost".split()
 )
-"""Keys whose whole numbers are fen; `balances` holds sums by account."""
+"""Keys whose integers are amounts in fen. `balances` holds one amount per account."""
 LONG = frozenset(
     "answer beneficiaries correction explanation lesson motion on_condition problem reason reservation scope text "
     "wish".split()
 )
-"""Keys that hold what people wrote."""
+"""Keys that hold user-written text."""

@@ -1,1 +1,4 @@
-"""The public log: the one way into it, its tables, lots and kinds of notice."""
+"""The public transparency log, and the tables and rules for notices and random draws.
+
+Start with `disclosing.py`, through which every entry is appended, then `models.py`.
+"""

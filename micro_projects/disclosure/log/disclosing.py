@@ -1,7 +1,7 @@
-"""Appending to the public log: the one function through which everything disclosed goes.
+"""Append entries to the public log. Everything that is published goes through `disclose`.
 
-Runs inside the act's own transaction (acts are serial), so no act without its entry and no entry
-without its act. RFC 6962 hashing (merkle), RFC 8785 canonical JSON (kernel.canonical).
+It runs in the caller's write transaction, and these are serialised, so an action and its entry commit together.
+Hashing follows RFC 6962 (`merkle`) and canonical JSON follows RFC 8785 (`kernel.canonical`).
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ VERSION = 1
 
 
 class About(Protocol):
-    """A subject's row (`community.journal.models.IsSubject`), or whatever else has its reference, code and place."""
+    """Anything with a subject reference, code and area, such as a `community.journal.models.IsSubject` row."""
 
     @property
     def ref(self) -> Subject: ...
@@ -59,7 +59,7 @@ def disclose_about(
     facts: Mapping[str, Any] | None = None,
     **more: Any,
 ) -> LogEntry:
-    """`disclose`, of a subject in its own place."""
+    """Append a public log entry about `about`, in its own area, and return the entry. See `disclose`."""
     return disclose(
         kind,
         sentence,
@@ -87,14 +87,14 @@ def disclose(
     reason_code: str | None = None,
     supersedes: int | None = None,
 ) -> LogEntry:
-    """Put one disclosure in the log and return its entry.
+    """Append an entry to the public log and return it.
 
-    `ref` and `code` name the subject; `facts` is the machine form (canonical JSON values, no person's
-    secret; a natural person's name or own words marked by `own_parts`, so that each is a part by itself);
-    `attachments` maps a part's name to (media type, bytes). The sentence's Chinese text is the binding
-    part ``text``; it names no natural person but officials and council members.
+    `ref` and `code` identify the subject. `facts` holds canonical JSON values and no personal secrets; mark names
+    and user text with `own_parts` so that each can be redacted. `attachments` maps part names to (media type,
+    bytes). The Chinese text of `sentence` is the binding `text` part and may name no individuals except officials
+    and council members.
     """
-    disclosure_kinds[kind]  # a kind that no package lists is a mistake of the program
+    disclosure_kinds[kind]  # raises for an unregistered kind, which is a programming error
     if kind.endswith(lateness.KINDS):
         sentence = lateness.with_outage(sentence, _outage_before(at))
     one = preview.WouldPublish(
@@ -127,7 +127,7 @@ def disclose(
         supersedes=supersedes,
     )
     _write(row, salted)
-    if ref is not None:  # who follows the subject hears of it
+    if ref is not None:  # notify the subject's followers
         entered = Sentence(sentence.msgid, sentence.facts, f"{row.log_id}-{row.index}")
         disclosure_hooks.entry_disclosed.emit(ref.kind, ref, kind, entered, at)
     return row
@@ -155,7 +155,7 @@ def _code_of(place_id: int) -> Select[str]:
 def _write(row: LogEntry, salted: Salted) -> None:
     if (run := _run.get()) is not None:
         run.put(row, salted)
-        if row.kind.startswith("notice."):  # the notice's own row is going to name it
+        if row.kind.startswith("notice."):  # the notice row is about to reference this entry
             run.store()
         return
     append(current_log(), row)
@@ -164,7 +164,7 @@ def _write(row: LogEntry, salted: Salted) -> None:
 
 
 def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
-    """The canonical JSON that is hashed as the leaf."""
+    """Return the entry's canonical JSON, which is hashed as the Merkle leaf."""
     return canonical.dump_entry(
         {
             "content": f"sha256:{content.hex()}",
@@ -180,7 +180,7 @@ def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
 
 
 Salted = dict[str, tuple[str, bytes, bytes]]
-"""A part's media type, own salt (32 bytes) and bytes, by name."""
+"""Each part's media type, 32-byte salt and content, by part name."""
 
 
 def _salted(
@@ -209,9 +209,10 @@ _run: ContextVar[Run | None] = ContextVar("many_disclosures", default=None)
 
 @contextmanager
 def many() -> Iterator[None]:
-    """Around an act that discloses hundreds of things: each has its entry as always, with far fewer statements.
+    """Batch the log writes of a transaction that publishes hundreds of entries, to save SQL statements.
 
-    The entries come back detached. They are stored at the end, or when a notice is posted or the log is asked for.
+    Entries are returned detached. They are stored on exit, or earlier when a notice is posted or `current_log` is
+    called.
     """
     db.session.flush()
     if _run.get() is not None:
@@ -228,7 +229,7 @@ def many() -> Iterator[None]:
 
 
 def append(log: Log, entry: LogEntry) -> None:
-    """Put an entry at the locked head of a log, with the complete nodes it makes."""
+    """Append `entry` to `log`, incrementing its size and storing the Merkle nodes that the entry completes."""
     db.session.flush()
     connection = db.session.connection()
     size: int = connection.execute(*_grown(log.id)).scalar_one()
@@ -247,7 +248,7 @@ def _grown(log_id: int) -> ReturningUpdate[int]:
 
 
 def reader(log_id: int) -> merkle.Read:
-    """Reads one stored node of a log."""
+    """Return a function that reads a stored Merkle node of the log by level and index."""
 
     def read(level: int, index: int) -> bytes:
         stored: bytes = db.session.scalars(*_node(log_id, level, index)).one()
@@ -264,7 +265,7 @@ def _node(log_id: int, level: int, index: int) -> Select[bytes]:
 
 
 def part_hash(salt: bytes, body: bytes) -> bytes:
-    """SHA-256(32-byte own salt ‖ bytes): a destroyed salt leaves nothing to guess the bytes by."""
+    """Return SHA-256(salt ‖ body). Once the 32-byte salt is destroyed, the body cannot be guessed from the hash."""
     return hashlib.sha256(salt + body).digest()
 
 
@@ -272,12 +273,12 @@ _ANY_LOG = select(Log.id).limit(1)
 
 
 def has_log() -> bool:
-    """Whether the district's log has begun: before that there is nothing to write into."""
+    """Return whether the district's public log has been created."""
     return _run.get() is not None or db.session.scalar(_ANY_LOG) is not None
 
 
 def current_log() -> Log:
-    """The log written to: the newest."""
+    """Return the newest log, which receives new entries, after storing any batched entries."""
     if (run := _run.get()) is not None:
         run.store()
     return db.session.scalars(_NEWEST_LOG).one()
@@ -287,13 +288,13 @@ _NEWEST_LOG = select(Log).order_by(Log.id.desc()).limit(1)
 
 
 def root(log: Log) -> bytes:
-    """The log's root now (RFC 6962 §2.1)."""
+    """Return the log's current Merkle root (RFC 6962 §2.1)."""
     size = db.session.scalar(select(Log.size).where(Log.id == log.id))
     return merkle.root(size or 0, reader(log.id))
 
 
 def begin_log(code: str, host: str, at: datetime) -> Log:
-    """Start a log: once per district, and after the loss of a key."""
+    """Create and return an empty log, at initial setup or as a successor after a key is lost."""
     log = Log(code=code, origin=f"{host}/log/{code}", size=0, made_at=at)
     db.session.add(log)
     db.session.flush()

@@ -1,6 +1,7 @@
-"""A public lot's order once its number is known: a small lot's at once, a large one's by many short acts of the clock.
+"""Complete a random draw once its public number is known.
 
-Whoever reads sees no order before all of it is written and disclosed.
+Small draws finish at once; the scheduler writes large ones in many short transactions. Readers see no order until
+it is complete and published.
 """
 
 from __future__ import annotations
@@ -28,13 +29,13 @@ from micro_projects.web.i18n.messages import build_message
 
 DRAWN = N_("%(subject)s公开抽签完成：公开号码%(number)s，共%(size)d个签号，顺序已公布，任何人可以重算。")
 AT_ONCE = 1000
-"""So many places are drawn in the act that enters the number; more by the clock."""
+"""The most entrants drawn in the transaction that enters the number. The scheduler draws the rest."""
 LEAST = 200
-"""A smaller lot counts as so many: disclosing it, and what follows from it, take as long."""
+"""The minimum size a draw counts as, to allow for the fixed cost of publishing and applying it."""
 RANKS = 1000
-"""So many ranks are written in one act of the clock."""
+"""The number of ranks the scheduler writes per transaction."""
 WAITS = and_(Lot.second_entered_by.is_not(None), Lot.drawn_at.is_(None))
-"""Two people entered the number, and the order is not known yet."""
+"""The SQL condition that two people entered the number but the draw is not complete."""
 _PLACE = cast(Table, LotPlace.__table__)
 _RANK = (
     update(_PLACE)
@@ -44,13 +45,13 @@ _RANK = (
 
 
 class Members(list[int]):
-    """A lot's members, first drawn first; `codes` are theirs."""
+    """A draw's member ids in drawn order, with their draw codes in `codes`."""
 
     codes: Sequence[str] = ()
 
 
 class Ordered(NamedTuple):
-    """A draw, whose its codes are, and whether their places are still to be written."""
+    """A computed draw, its members in order, and whether its `LotPlace` rows have yet to be inserted."""
 
     draw: Draw
     members: Members
@@ -58,11 +59,11 @@ class Ordered(NamedTuple):
 
 
 def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
-    """Draw as many of these lots as others can wait for; the clock draws the rest."""
+    """Complete as many of these draws as fit in one short transaction, leaving the rest to the scheduler."""
     sizes = _sizes([lot.id for lot in lots])
     space = AT_ONCE
     for lot in lots:
-        space -= max(LEAST, sizes.get(lot.id, AT_ONCE + 1))  # a large one has no places yet
+        space -= max(LEAST, sizes.get(lot.id, AT_ONCE + 1))  # a large draw has no `LotPlace` rows yet
         if space >= 0:
             drawn = ordered(lot)
             _rank(lot, drawn, 0, len(drawn.members))
@@ -70,7 +71,7 @@ def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
 
 
 def ordered(lot: Lot) -> Ordered:
-    """The same, with whose the codes are."""
+    """Compute a draw's order from its population, log root and public number, without storing it."""
     assert lot.number is not None
     unwritten = population.waiting(lot.id)
     codes = unwritten or population.of_lot(lot.id)
@@ -97,7 +98,7 @@ def _rank(lot: Lot, drawn: Ordered, start: int, end: int) -> None:
 
 
 def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
-    """All ranks are written: the order is disclosed, and whoever waits for it goes on."""
+    """Mark a fully ranked draw as complete, publish its order and emit `lot_drawn`."""
     drawn = whole.draw
     lot.seed, lot.drawn_at = drawn.seed, now
     subject = db.session.get_one(SubjectRow, lot.subject_id)
@@ -125,11 +126,11 @@ def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
     disclosure_hooks.lot_drawn.emit(lot.purpose, lot, whole.members, by, now)
 
 
-# -- by the clock ------------------------------------------------------------------------------------------
+# Scheduled job
 
 
 def _waiting(now: datetime) -> Iterator[Due]:
-    """Each lot that waits, with how many ranks are written."""
+    """Yield a job item for each unfinished draw, keyed by its id and the number of ranks written."""
     query = select(Lot, func.count(LotPlace.rank)).outerjoin(LotPlace, LotPlace.lot_id == Lot.id)
     for lot, ranked in db.session.execute(query.where(WAITS).group_by(Lot.id).order_by(Lot.id)):
         yield Due(f"{lot.id}:{ranked}", lot.number_due_at)
@@ -141,7 +142,11 @@ def _of(due: Due) -> tuple[Lot, int]:
 
 
 def _ahead(due: Due) -> Ordered:
-    """Guards of what follows a lot look into its places for each row they write: by a plan for so many."""
+    """Compute the draw's order before the write lock is taken.
+
+    Once a large draw is fully ranked, refresh the planner statistics of `LotPlace`: triggers query it for every row
+    written afterwards.
+    """
     lot, ranked = _of(due)
     drawn = ordered(lot)
     if ranked >= len(drawn.members) > AT_ONCE:

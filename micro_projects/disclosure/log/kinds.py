@@ -1,4 +1,4 @@
-"""The kinds of notice: what each is called, whether a period gates the next step (procedure: Notices)."""
+"""The kinds of public notice, with their names and the step each one holds back (docs/procedure/)."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from micro_projects.kernel.refusal import N_
 
 @dataclass(frozen=True, slots=True)
 class NoticeKind:
-    """`gates` is what waits for it, in words; empty when nothing does."""
+    """A kind of notice. `gates` names the step that waits for it, and is empty if none does."""
 
     code: str
     name: str

@@ -1,4 +1,4 @@
-"""Public lots (公开抽签): prepared, numbered by two people, drawn, disclosed; anyone can redraw them."""
+"""Prepare public random draws (公开抽签) and enter their public number. Anyone can reproduce the result."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ PURPOSES = {
     "participants": N_("抽取协商会参加人"),
     "evaluation": N_("抽取评价项目的居民"),
 }
-"""What a lot is for, in words."""
+"""Labels for the purposes of a draw."""
 TOGETHER = frozenset({"evaluation"})
-"""Purposes whose lots name one number for everything frozen before it: entered once, it draws them all."""
+"""Purposes whose draws can share a public number, so that entering it for one enters it for all."""
 PREPARED = N_("%(subject)s将公开抽签，共%(size)d个签号；约定的公开号码是：%(source)s，%(due)s起录入。")
 
 
@@ -46,11 +46,11 @@ def prepare(
     *,
     codes: Mapping[str, int] | None = None,
 ) -> Lot:
-    """Freeze and disclose a lot's population under fresh codes, naming a public number not known yet.
+    """Create a random draw, publishing its population as codes and the source of a future public number.
 
-    `members` are person ids (or subject ids, for ties); or `codes` gives each member's own code, best as a
-    `Population` made before the act. The package that acts on the result listens to ``lot_drawn`` for `purpose`. Lots,
-    procedure: the seed is taken over the log's root *after* this entry.
+    `members` are person ids (subject ids for ties) and get new random codes. Alternatively pass `codes`, ideally as
+    a `Population` built before the transaction. The seed uses the log root after this entry. Listen to `lot_drawn`
+    for `purpose` to act on the result. Raises `Refused` if the population is empty.
     """
     if not isinstance(codes, Population):
         codes = Population.of(members) if codes is None else Population(codes)
@@ -100,9 +100,10 @@ def prepare(
 
 
 def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
-    """Enter the public number; the second, equal entry by somebody else draws: True. The clock goes on with many.
+    """Record a draw's public number; return True if this is a second person's matching entry, starting the draw.
 
-    Until then, who made the first entry can put it right; once they have left, anybody who may enter one.
+    Until then the first person can correct their entry, as can any authorised person once the first has left the
+    role. Raises `Refused` if it is too early, already entered twice, not numeric or a mismatch.
     """
     permit(by, "lot.enter_number", lot.place_id, lot.path)
     require(lot.second_entered_by is None, rules.ALREADY_DRAWN)

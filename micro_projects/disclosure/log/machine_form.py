@@ -1,7 +1,7 @@
-"""The machine form of a disclosure (docs/evidence.md), made in one place for page, batch and bundle.
+"""The JSON form of a log entry, shared by pages, batches and evidence bundles (docs/reference/log-format.md).
 
-A reader checks it without this server: the entry hashes to its leaf, the manifest to the entry's content, each
-part with its salt to its line. It changes only when a part is withheld.
+It can be verified offline: the entry hashes to its leaf, the manifest to the entry's content hash, and each salted
+part to its manifest line. It changes only through redaction.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 
 BATCH = 256
-"""Entries in one batch: as many as an entries tile of the log holds."""
+"""Entries per batch, equal to the size of an entries tile."""
 TEXTS = frozenset({"text/plain", "application/json"})
-"""Parts of these media stand in the form itself; every other one is a file beside it."""
+"""Media types that are inlined in the JSON. Other parts are separate files."""
 Parts = Mapping[str, ContentPart]
 
 
 def form(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> bytes:
-    """One disclosure as UTF-8 JSON; `folder` is where its files are: on the server, or in a bundle."""
+    """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`."""
     listed: dict[str, Any] = {}
     for line in manifest(entry):
         part = parts.get(line["name"])
@@ -50,29 +50,29 @@ def _part(part: ContentPart, line: Mapping[str, Any], folder: str) -> dict[str, 
 
 
 def is_text(part: ContentPart) -> bool:
-    """Whether a part stands in the form as text; its bytes are then the UTF-8 of it."""
+    """Return whether a part is inlined in the JSON form as UTF-8 text."""
     return part.media in TEXTS
 
 
 def manifest(entry: LogEntry) -> list[dict[str, Any]]:
-    """What the manifest lists: name, media, size and salted hash of each part, by name."""
+    """Return the parts listed in an entry's manifest (name, media type, size, salted hash), sorted by name."""
     loaded: Any = canonical.load(entry.manifest)
     parts: list[dict[str, Any]] = loaded["parts"]
     return parts
 
 
 def tag(form: bytes) -> str:
-    """The ETag of a form."""
+    """Return the ETag for a response body."""
     return hashlib.sha256(form).hexdigest()[:32]
 
 
 def batch_size(log: Log, number: int) -> int:
-    """How many entries batch `number` has by now."""
+    """Return how many entries batch `number` of the log currently holds."""
     return max(0, min(BATCH, log.size - number * BATCH))
 
 
 def batch_tag(log: Log, number: int) -> str:
-    """The ETag of a batch, without making it: which entries there are, and which of their parts are withheld."""
+    """Return a batch's ETag, computed from its size and redacted parts without building the batch."""
     low = number * BATCH
     query = (
         select(ContentPart.index, ContentPart.name)
@@ -89,7 +89,7 @@ def batch_tag(log: Log, number: int) -> str:
 
 
 def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
-    """The forms of `size` entries from 256·`number` on, a line each: two statements, a row in memory at a time."""
+    """Yield the first `size` entries of batch `number` as JSON lines, streaming from two queries."""
     low = number * BATCH
     for entry, parts in read(log_id, LogEntry.index.between(low, low + size - 1)):
         yield form(code, entry, parts) + b"\n"
@@ -98,9 +98,9 @@ def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
 def read(
     log_id: int, which: ColumnElement[bool], *, as_text: bool = False
 ) -> Iterator[tuple[LogEntry, Parts]]:
-    """A log's entries of one kind with their parts, in order: two statements, both read row by row.
+    """Yield the log entries matching `which` with their parts, in index order, streaming from two queries.
 
-    `as_text` orders indices as the paths of files are ordered: 1, 10, 2.
+    `as_text` sorts indexes like file names: 1, 10, 2.
     """
     order = cast(LogEntry.index, String) if as_text else LogEntry.index
     entries = db.session.scalars(

@@ -1,4 +1,4 @@
-"""The public log, notices with their periods and gates, objections' subjects, public lots."""
+"""Tables and triggers for the public log, notices, notice holds and random draws."""
 
 from datetime import datetime
 
@@ -32,25 +32,25 @@ __all__ = [
     "objection_models",
     "sheet_models",
     "uptime_models",
-]  # their tables belong to this package
+]  # imported to register their tables
 
 
 class Log(Base):
-    """One public log of a district; `size` is the locked head (4-disclosure)."""
+    """A district's public log. `size` is the entry count and is incremented under lock on each append."""
 
     __tablename__ = "log"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """In addresses: ``/log/<code>``."""
+    """The identifier in URLs: `/log/<code>`."""
     origin: Mapped[str]
-    """Host of BASE_URL and the code at creation; never recomputed."""
+    """The log's name, made from the BASE_URL host and the code at creation. It never changes."""
     size: Mapped[int]
     made_at: Mapped[datetime]
 
 
 class LogEntry(Base):
-    """One leaf: the canonical JSON that is hashed, and what it takes to show it."""
+    """A log entry: the canonical JSON hashed as a Merkle leaf, plus columns for display and search."""
 
     __tablename__ = "log_entry"
     __table_args__ = (
@@ -74,14 +74,14 @@ class LogEntry(Base):
     subject_id: Mapped[int | None]
     subject_code: Mapped[str | None]
     sentence: Mapped[str]
-    """The plain sentence's message id; the English page is rebuilt from it."""
+    """The message id of the entry's summary, from which the English version is rendered."""
     sentence_facts: Mapped[str]
-    """Canonical JSON of what fills it."""
+    """The message's arguments, as canonical JSON."""
     supersedes: Mapped[int | None]
 
 
 class LogNode(Base):
-    """A complete subtree's hash (RFC 6962 §2.1), level 0 the leaves."""
+    """The hash of a complete Merkle subtree (RFC 6962 §2.1). Level 0 holds the leaves."""
 
     __tablename__ = "log_node"
 
@@ -92,7 +92,7 @@ class LogNode(Base):
 
 
 class ContentPart(Base):
-    """One part of what was disclosed: its own salt and bytes; the leaf holds only hashes of them."""
+    """One part of a log entry's content, with its salt. The leaf commits only to its salted hash."""
 
     __tablename__ = "content_part"
     __table_args__ = (ForeignKeyConstraint(["log_id", "index"], ["log_entry.log_id", "log_entry.index"]),)
@@ -106,7 +106,7 @@ class ContentPart(Base):
 
 
 class Notice(Base):
-    """A public notice (公示): an entry of the log with a period in working days that gates the next step."""
+    """A public notice (公示): a log entry with a period, in working days, that holds back the next step."""
 
     __tablename__ = "notice"
     __table_args__ = (
@@ -119,7 +119,7 @@ class Notice(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """``FT-LH-2026-D2.2``: of what, which kind, the how-many-eth."""
+    """The owner's code, the kind and a sequence number, such as `FT-LH-2026-D2.2`."""
     owner_code: Mapped[str]
     kind: Mapped[str]
     number: Mapped[int]
@@ -130,18 +130,18 @@ class Notice(Base):
     log_index: Mapped[int]
     posted_at: Mapped[datetime]
     ends_at: Mapped[datetime | None] = mapped_column(index=True)
-    """24:00 local of the last day (half-open); None: nothing waits for it."""
+    """The exclusive end: 24:00 local time on the last day. None if the notice has no period."""
     gate_confirmed_at: Mapped[datetime | None]
     gate_unconfirmed_at: Mapped[datetime | None] = mapped_column(index=True)
     provisional: Mapped[bool]
-    """The calendar of a year it rests on is not announced yet."""
+    """Whether the dates depend on a year whose holidays have not been announced."""
     calendar_version: Mapped[str]
     letter_box_at: Mapped[datetime | None]
-    """When a worker confirmed the letter box was emptied after the end."""
+    """When a worker confirmed emptying the letter box after the period ended."""
 
 
 class NoticeSubject(Base):
-    """What a notice holds back: each of its subjects, until the clock lets it go."""
+    """A subject that a notice holds back until the scheduler releases it."""
 
     __tablename__ = "notice_subject"
     __table_args__ = (
@@ -153,20 +153,20 @@ class NoticeSubject(Base):
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), primary_key=True)
     released_at: Mapped[datetime | None]
     gated: Mapped[bool] = mapped_column(server_default=true())
-    """False where the notice has no period, or what it tells has fallen: nothing is let go, the clock need not look."""
+    """False if the notice has no period or no longer applies to the subject, so that it is never released."""
 
     @classmethod
     def waits(cls) -> ColumnElement[bool]:
-        """That it is not let go yet.
+        """Return the SQL condition that the subject is held and not yet released.
 
-        Many rows are gated and many never released, but few are both. PostgreSQL would expect a fifth of all years',
-        and read them all; of a range with a bound that it cannot see it expects few.
+        Many rows are gated and many are never released, but few are both. With a plain test PostgreSQL expects a
+        fifth of the table and scans it all; a range with an opaque bound makes it expect few rows.
         """
         return cls.released_at.is_(None) & cls.gated.between(select(true()).scalar_subquery(), true())
 
 
 class PostingReport(Base):
-    """A worker's report that the sheet hangs on a board: where, when, with a photo."""
+    """A worker's report that a printed notice was posted on a board, with time and photo."""
 
     __tablename__ = "posting_report"
 
@@ -179,25 +179,25 @@ class PostingReport(Base):
 
 
 class Lot(Base):
-    """A public lot (公开抽签): anyone can redraw it from what is disclosed."""
+    """A public random draw (公开抽签), which anyone can reproduce from the published data."""
 
     __tablename__ = "lot"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
     purpose: Mapped[str]
-    """Who acts on the result: ``panel``, ``signers``, ``tie``, ``supervisors``."""
+    """What the draw is for: a key of `lots.PURPOSES`."""
     subject_kind: Mapped[str]
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), index=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     path: Mapped[str]
     number_source: Mapped[str]
-    """The public number named in advance: which lottery draw, or dice in an open session."""
+    """The source of the public number, announced in advance: a lottery draw, or dice in an open session."""
     prepared_at: Mapped[datetime]
     number_due_at: Mapped[datetime]
     population_hash: Mapped[bytes]
     log_root: Mapped[bytes]
-    """The log's root after the population was disclosed."""
+    """The log's root just after the population was published."""
     number: Mapped[str | None]
     first_entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     first_number: Mapped[str | None]
@@ -214,7 +214,7 @@ class Lot(Base):
 
 
 class LotPlace(Base):
-    """One in a lot's population, under a code drawn for this lot alone; `rank` once drawn, from 1."""
+    """An entrant in a draw, under a code specific to that draw. `rank` starts at 1 and is set when drawn."""
 
     __tablename__ = "lot_place"
     __table_args__ = (UniqueConstraint("lot_id", "member_id"),)
@@ -222,28 +222,28 @@ class LotPlace(Base):
     lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"), primary_key=True)
     code: Mapped[str] = mapped_column(primary_key=True)
     member_id: Mapped[int]
-    """A person's id, or a subject's for ties."""
+    """A person id, or a subject id when breaking ties."""
     rank: Mapped[int | None]
 
 
 class LotPopulation(Base):
-    """A large lot's population in one row, until it is drawn: then each place has its own, with its rank."""
+    """A large draw's population packed into one row. It is replaced by `LotPlace` rows when drawn."""
 
     __tablename__ = "lot_population"
 
     lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"), primary_key=True)
     places: Mapped[str]
-    """As `population.Population.packed` writes them."""
+    """The entrants, in the format of `population.Population.packed`."""
 
 
 SUPPLEMENT_BEGINS = "补充公示"  # zh only
-"""The sentence of a notice that only adds to an earlier one; the guards hold these words too."""
+"""The prefix of a supplementary notice's message. Database triggers also contain this text."""
 
 
 def not_let_go(kind: str, *, since: str = "") -> str:
-    """For a guard on a subject's table: that its newest notice of `kind` has not let it go.
+    """Return trigger SQL that is true if the newest `kind` notice has not released the subject `NEW.id`.
 
-    With `since`, a column: or that none was posted from then on, but supplements to earlier ones.
+    If `since` names a column, it is also true if no notice other than supplements was posted from that time on.
     """
     its = f"notice_subject s JOIN notice n ON n.id = s.notice_id AND s.subject_id = NEW.id AND n.kind = '{kind}'"
     waits = (
@@ -265,7 +265,7 @@ append_only("log_node")
 for table in ("log", "log_entry", "content_part", "notice", "notice_subject", "lot", "lot_place"):
     never_deleted(table)
 append_only("posting_report")
-# Invariant 10: the head only grows by one, and a leaf stands exactly at it.
+# Invariant 10: the log grows one entry at a time, and each entry is inserted at the end.
 add_check_trigger(
     "log_grows", "log", when="UPDATE", sqlite_if="NEW.size <> OLD.size + 1 OR NEW.origin <> OLD.origin"
 )
@@ -279,7 +279,7 @@ add_trigger(
     "THEN RAISE EXCEPTION 'log_entry_at_head refused'; END IF; RETURN NEW; END",
     "BEFORE INSERT ON log_entry FOR EACH ROW",
 )
-# A period is never shortened, and what was disclosed with it never changes.
+# A notice period is never shortened, and its published details never change.
 add_check_trigger(
     "notice_fixed",
     "notice",
@@ -295,8 +295,8 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="OLD.released_at IS NOT NULL OR NEW.subject_id <> OLD.subject_id",
 )
-# Invariant 12: a part's bytes are never changed; they may only be withheld together with their salt, or come back
-# from the seal they were put under, as they were.
+# Invariant 12: a part's bytes never change. They can only be redacted together with their salt, or restored
+# unchanged from the sealed copy.
 add_check_trigger(
     "content_part_fixed",
     "content_part",
@@ -310,7 +310,7 @@ add_check_trigger(
         "AND sealed.body = NEW.body AND sealed.salt = NEW.salt AND OLD.body IS NULL))))"
     ),
 )
-# Of an entry only what fills its sentence may go (and come back), while its text is withheld.
+# Only an entry's message arguments may change (be cleared or restored), and only while its text is redacted.
 add_check_trigger(
     "log_entry_no_update",
     "log_entry",

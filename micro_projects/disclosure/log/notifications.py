@@ -1,4 +1,4 @@
-"""What objectors, handlers and authors are told."""
+"""Notifications about notices and objections for objectors, handlers and authors."""
 
 from __future__ import annotations
 
@@ -57,12 +57,15 @@ ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部�
 
 
 def about(people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any) -> None:
-    """One message about an objection."""
+    """Send `people` a notification about the objection `code`, linking to its page."""
     send_notification(people, build_message(msgid, code=code, **facts), f"/objections/{code}", now)
 
 
 def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None:
-    """The workers hear of a rejection that they can appeal for somebody whom no letter reaches; not who that is."""
+    """Ask workers to pass on appealable rejections to offline objectors with no contact address.
+
+    The notification does not name the objector.
+    """
     entered = [one for one in decided if one.state == "rejected" and one.channel != "web"]
     if unreached := set(passing_on.without_address([one.person_id for one in entered])):
         told = [
@@ -74,7 +77,7 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
 
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
-    """A notice speaks of what these people made or have an interest in, by its title."""
+    """Notify people that a notice was posted. `people` maps each subject's title to the interested person ids."""
     what, url = build_message(KINDS[notice.kind].name), _of(notice)
     with batch_notifications():
         for title, persons in people.items():
@@ -82,12 +85,15 @@ def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -
 
 
 def interested(notice: Notice) -> set[int]:
-    """Who has a part in what a notice speaks of: authors, contractors, kin."""
+    """Return the ids of people with an interest in a notice's subjects: authors, contractors and relatives."""
     return parts.in_any(Subject(one.subject.kind, one.subject.id) for one in queries.subjects(notice.id))
 
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:
-    """A period became longer: who has a part, may appeal or objects, and where the sheet is missing the workers."""
+    """Notify interested people, possible appellants and objectors that a notice was extended.
+
+    Workers are notified too if the reason is that it was not posted.
+    """
     people = interested(notice) | disclosure_hooks.find_possible_appellants(notice)
     if reason == "unposted":
         people |= {h.person_id for h in holders(notice.path, now, ("worker",))}
@@ -95,7 +101,10 @@ def extended(notice: Notice, reason: str, now: datetime) -> None:
 
 
 def of_end(people: set[int], objectors: set[int], msgid: str, notice: Notice, now: datetime) -> None:
-    """When a period ends; privately to whoever hears of it only for having objected without their name."""
+    """Notify `people` and `objectors` of a notice's end time.
+
+    The notification is marked private for anyone who receives it only as a confidential objector.
+    """
     facts = {"notice": notice.code, "ends": notice.ends_at}
     shielded = (objectors & objections.objectors(notice.id, shielded=True)) - people if objectors else set()
     send_notification((people | objectors) - shielded, build_message(msgid, **facts), _of(notice), now)
@@ -105,7 +114,7 @@ def of_end(people: set[int], objectors: set[int], msgid: str, notice: Notice, no
 
 
 def released(notice: Notice, subject: Subject, title: str, now: datetime) -> None:
-    """Its gate opened."""
+    """Notify the people interested in a subject that its notice hold was released."""
     if journal_hooks.find_interested_people.is_implemented(subject.kind):
         people = set(journal_hooks.find_interested_people(subject.kind, subject.id))
         send_notification(
@@ -117,14 +126,14 @@ def released(notice: Notice, subject: Subject, title: str, now: datetime) -> Non
 
 
 def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
-    """An objection holds what these people have a part in; by whom it was made is not said."""
+    """Notify `people` that an objection is holding back the subject `about`, without naming the objector."""
     send_notification(
         people, build_message(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now
     )
 
 
 def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: datetime) -> None:
-    """An objection to what these people have a part in was answered."""
+    """Notify `people` of the outcome of an objection to the subject `about`."""
     send_notification(
         people,
         build_message(ANSWERED[outcome], code=objection, subject=about),

@@ -1,4 +1,4 @@
-"""Who stands in a lot, under which code: put in order before the act, since that takes long for a whole roll."""
+"""The entrants of a random draw and their codes. Build this before the transaction: sorting a full roll is slow."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.kernel.lot import population_hash
 
 
 class Population(dict[str, int]):
-    """Members by their codes, in the order of the codes."""
+    """Member ids keyed and sorted by draw code, with the population's hash and packed form."""
 
     def __init__(self, codes: Mapping[str, int]) -> None:
         super().__init__(sorted(codes.items()))
@@ -23,12 +23,12 @@ class Population(dict[str, int]):
 
     @classmethod
     def of(cls, members: Iterable[int]) -> Self:
-        """Each under a fresh code."""
+        """Return a population that gives each member a new random code."""
         return cls({secrets.token_hex(8): member for member in members})
 
 
 def waiting(lot_id: int) -> dict[str, int]:
-    """The population of a large lot that is not drawn yet; nothing of any other."""
+    """Return member ids by code for a large draw that is not complete; empty for any other draw."""
     words = (
         db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
     ).split()
@@ -36,13 +36,13 @@ def waiting(lot_id: int) -> dict[str, int]:
 
 
 def of_lot(lot_id: int) -> dict[str, int]:
-    """Any lot's members by their codes, in the order of the codes."""
+    """Return a draw's member ids by code, sorted by code."""
     query = select(LotPlace.code, LotPlace.member_id).where(LotPlace.lot_id == lot_id).order_by(LotPlace.code)
     return waiting(lot_id) or {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def waiting_code(lot_id: int, member: int) -> str | None:
-    """Under which code somebody stands in a large lot that is not drawn yet."""
+    """Return a member's code in a large draw that is not complete, or None."""
     packed = db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
     before, there, _ = packed.partition(f" {member}\n")
     return before.rpartition("\n")[2] if there else None

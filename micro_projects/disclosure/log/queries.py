@@ -1,4 +1,4 @@
-"""Reading the log, notices, gates and lots."""
+"""Queries on the public log, notices, notice holds and random draws."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from micro_projects.kernel.subject import Subject
 
 
 def notice(code: str) -> Notice:
-    """The notice of that code; refused (404) when there is none."""
+    """Return the notice with this code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_notice(code)), NO_NOTICE_FOUND)
 
 
@@ -42,12 +42,12 @@ def _select_notice(code: str) -> Select[Notice]:
 
 
 def posted(code: str) -> bool:
-    """Whether there is a notice of that code."""
+    """Return whether a notice with this code exists."""
     return db.session.scalar(select(Notice.id).where(Notice.code == code)) is not None
 
 
 def newest(subject_id: int, kind: str) -> tuple[Notice, NoticeSubject] | None:
-    """The notice of `kind` in force for a subject: its newest supplement."""
+    """Return a subject's newest notice of `kind` with its hold row, or None."""
     row = db.session.execute(*_newest(subject_id, kind)).first()
     return (row[0], row[1]) if row else None
 
@@ -64,14 +64,14 @@ def _newest(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
 
 
 def newest_of_each(subject_ids: Sequence[int], kind: str) -> dict[int, Notice]:
-    """The same of several, by their ids: one statement."""
+    """Return each subject's newest notice of `kind`, by subject id, in one query."""
     query = select(NoticeSubject.subject_id, Notice).join(Notice, Notice.id == NoticeSubject.notice_id)
     query = query.where(NoticeSubject.subject_id.in_(subject_ids), Notice.kind == kind)
     return {row[0]: row[1] for row in db.session.execute(query.order_by(Notice.id))}
 
 
 def next_number(owner_code: str, kind: str) -> int:
-    """The how-many-eth notice of this kind the next one is, from 1."""
+    """Return the sequence number for the owner's next notice of this kind, starting at 1."""
     return (db.session.scalar(*_next_number(owner_code, kind)) or 0) + 1
 
 
@@ -81,7 +81,7 @@ def _next_number(owner_code: str, kind: str) -> Select[int]:
 
 
 def open_objections(subject_id: int, kind: str) -> int:
-    """Objections not yet decided that hold a subject in a notice kind: against it, or against the procedure."""
+    """Count the open objections, to the subject or to the procedure, that hold it in notices of `kind`."""
     return db.session.scalar(*_open_objections(subject_id, kind)) or 0
 
 
@@ -96,7 +96,7 @@ def _open_objections(subject_id: int, kind: str) -> Select[int]:
 
 
 class Release(NamedTuple):
-    """A gate that may open: the notice, the subject, since when."""
+    """A notice hold that can be released, and when it became due."""
 
     notice_id: int
     subject_id: int
@@ -104,7 +104,7 @@ class Release(NamedTuple):
 
 
 def upheld(notice_id: int, subject_id: int) -> bool:
-    """Whether an objection was upheld for a subject: this notice's gate never opens, another must be posted."""
+    """Return whether an upheld objection permanently blocks this notice for the subject, requiring a new one."""
     return db.session.scalar(*_upheld(notice_id, subject_id)) is not None
 
 
@@ -119,12 +119,12 @@ def _upheld(notice_id: int, subject_id: int) -> Select[int]:
 
 
 def releasable(now: datetime) -> Sequence[Release]:
-    """Every gate whose time has come and that no open objection holds: one statement."""
+    """Return every notice hold that is due for release and not blocked by an objection, in one query."""
     return [Release(*row) for row in db.session.execute(select_releasable(now))]
 
 
 def is_releasable(notice_id: int, subject_id: int, now: datetime) -> bool:
-    """The same of one gate."""
+    """Return whether this notice's hold on the subject is due for release and not blocked."""
     return db.session.execute(*_releasable(notice_id, subject_id, now)).first() is not None
 
 
@@ -135,7 +135,7 @@ def _releasable(notice_id: int, subject_id: int, now: datetime) -> Select[int, i
 
 
 def select_releasable(now: Moment) -> Select[int, int, datetime]:
-    """The statement for it."""
+    """Return a query for (notice id, subject id, due time) of the holds that can be released at `now`."""
     gate = case(
         (Notice.letter_box_at.is_not(None), Notice.gate_confirmed_at), else_=Notice.gate_unconfirmed_at
     )
@@ -153,9 +153,9 @@ def select_releasable(now: Moment) -> Select[int, int, datetime]:
 
 
 def _replaced() -> ColumnElement[bool]:
-    """Whether a later notice of the same kind speaks of the subject: the newest is the one in force.
+    """Return the SQL condition that a later notice of the same kind replaces this one for the subject.
 
-    A project's suspensions (E7) stand side by side: only its own correction replaces one.
+    Suspension notices (E7) on one project are independent: each is replaced only by its own correction.
     """
     later, of = get_alias(Notice, "replacing"), get_alias(NoticeSubject, "replacing")
     entry = get_alias(LogEntry, "replacing")
@@ -173,7 +173,7 @@ def _replaced() -> ColumnElement[bool]:
 
 
 def gate_to_come() -> ColumnElement[bool]:
-    """That the gate of a `Notice` is still going to open for a `NoticeSubject`, unless an objection is upheld."""
+    """Return the SQL condition that a `Notice` will still release a `NoticeSubject` unless an objection is upheld."""
     barred = exists().where(
         Objection.notice_id == Notice.id,
         Objection.state == "upheld",
@@ -185,7 +185,10 @@ def gate_to_come() -> ColumnElement[bool]:
 
 
 def told_in_full(kind: str, subject_id: object) -> Select[datetime]:
-    """When each notice of a kind about a subject was posted, supplements left out: as `models.not_let_go` asks."""
+    """Return a query for the posting times of a subject's notices of `kind`, excluding supplements.
+
+    It matches the trigger condition in `models.not_let_go`.
+    """
     return (
         select(Notice.posted_at)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
@@ -197,14 +200,14 @@ def told_in_full(kind: str, subject_id: object) -> Select[datetime]:
 
 
 def in_doubt(cycle_id: int, kind: str, now: datetime) -> bool:
-    """Whether a cycle's notice of a kind still runs, or an objection to one is open."""
+    """Return whether a cycle has a notice of `kind` that is still running or has an open objection."""
     objected = exists().where(Objection.notice_id == Notice.id, Objection.state.in_(OPEN_STATES))
     query = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind == kind)
     return db.session.scalar(query.where(objected | (Notice.ends_at > now)).limit(1)) is not None
 
 
 def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
-    """That a notice of a kind holds a subject: it still runs, or an objection to it is open."""
+    """Return the SQL condition that a notice of `kind` has yet to release the subject or has an open objection."""
     objected = exists().where(Objection.notice_id == Notice.id, Objection.holds(NoticeSubject.subject_id))
     return (
         select(Notice.id)
@@ -217,9 +220,9 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """That an objection to one of a cycle's notices is open, or that a D1, D2 or D3 of it has a gate to come.
+    """Return the SQL condition that a cycle has an open objection or an unreleased D1, D2 or D3 notice.
 
-    Until then it can be objected to and may gain days; those of the first D1 are days to appeal (P4).
+    Such a notice can still be objected to or extended, and the first D1's period is also the appeal period (P4).
     """
     objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
     objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
@@ -229,24 +232,24 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def unfinished(cycle_id: int) -> bool:
-    """The same of one cycle."""
+    """Return whether a cycle has an open objection or an unreleased D1, D2 or D3 notice."""
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 @unpacks_until("open")
 class InNotice(NamedTuple):
-    """A subject as a notice shows it."""
+    """A subject listed in a notice, with its release time and number of open objections."""
 
     subject: Subject
     code: str
     released_at: datetime | None
     open: int
     only_over: bool = False
-    """No step of it waited for the notice when that was over."""
+    """Whether no step was waiting for the notice when it ended."""
 
 
 def subjects(notice_id: int) -> Sequence[InNotice]:
-    """What a notice speaks of, with the open objections that hold each."""
+    """Return a notice's subjects, sorted by code, with the number of open objections holding each."""
     return [InNotice(Subject(r[0], r[1]), *r[2:]) for r in db.session.execute(*_subjects(notice_id))]
 
 
@@ -274,26 +277,29 @@ def _subjects(notice_id: int) -> Executable:
 
 
 def of_cycle(cycle_id: int) -> Sequence[Notice]:
-    """A cycle's notices, newest first."""
+    """Return up to 200 of a cycle's notices, newest first."""
     return db.session.scalars(
         select(Notice).where(Notice.cycle_id == cycle_id).order_by(Notice.id.desc()).limit(200)
     ).all()
 
 
 def of_subject(subject_id: int) -> Sequence[Notice]:
-    """The notices that speak of a subject, oldest first."""
+    """Return the notices that list a subject, oldest first."""
     query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     return db.session.scalars(query.where(NoticeSubject.subject_id == subject_id).order_by(Notice.id)).all()
 
 
 def running(path: str, now: datetime, limit: int = 20) -> Sequence[Notice]:
-    """Notices below a path that are open to objections, soonest end first."""
+    """Return the notices in an area and its subareas that are open to objections, earliest end first."""
     query = select(Notice).where(Notice.path.startswith(path, autoescape=True), Notice.ends_at > now)
     return db.session.scalars(query.order_by(Notice.ends_at).limit(limit)).all()
 
 
 def disclosed(now: datetime) -> tuple[int, ...]:
-    """The log and index of the last entry until `now`: work `turns_on` it that only a disclosed step makes due."""
+    """Return (log id, index) of the last entry issued by `now`, or an empty tuple.
+
+    Jobs that only a published step can make due use this as their `turns_on` value.
+    """
     return tuple(db.session.execute(*_disclosed(now)).first() or ())
 
 
@@ -304,24 +310,24 @@ def _disclosed(now: datetime) -> Select[int, int]:
 
 
 def entry(log_code: str, index: int) -> LogEntry | None:
-    """One leaf of a log."""
+    """Return the log entry at `index` in the log `log_code`, or None."""
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id)
     return db.session.scalar(query.where(Log.code == log_code, LogEntry.index == index))
 
 
 def entry_of(notice: Notice) -> LogEntry:
-    """The leaf of a notice."""
+    """Return the log entry that published a notice."""
     return db.session.get_one(LogEntry, (notice.log_id, notice.log_index))
 
 
 def was_disclosed(notice: Notice, kind: str) -> bool:
-    """Whether something of `kind` was disclosed under a notice's code."""
+    """Return whether the log has an entry of `kind` under the notice's code."""
     query = select(LogEntry.index).where(LogEntry.kind == kind, LogEntry.subject_code == notice.code)
     return db.session.scalar(query.limit(1)) is not None
 
 
 def codes(ids: Sequence[int]) -> dict[int, str]:
-    """Subjects' codes by id, one statement."""
+    """Return subject codes by id, in one query."""
     return {row[0]: row[1] for row in db.session.execute(*_codes(ids))}
 
 
@@ -331,19 +337,19 @@ def _codes(ids: Sequence[int]) -> Select[int, str]:
 
 
 def parts(entry: LogEntry) -> Sequence[ContentPart]:
-    """The parts of what a leaf disclosed."""
+    """Return a log entry's content parts, sorted by name."""
     query = select(ContentPart).where(ContentPart.log_id == entry.log_id, ContentPart.index == entry.index)
     return db.session.scalars(query.order_by(ContentPart.name)).all()
 
 
 def entries_of(ref: Subject) -> Sequence[LogEntry]:
-    """All that was disclosed of a subject, oldest first."""
+    """Return all log entries about a subject, oldest first."""
     query = select(LogEntry).where(LogEntry.subject_kind == ref.kind, LogEntry.subject_id == ref.id)
     return db.session.scalars(query.order_by(LogEntry.log_id, LogEntry.index)).all()
 
 
 def entries_below(path: str, before: int, limit: int) -> Sequence[LogEntry]:
-    """Disclosures below a path, newest first, before an index (0: from the newest)."""
+    """Return log entries for an area and its subareas, newest first, below index `before` (0 for no bound)."""
     query = select(LogEntry).where(LogEntry.path.startswith(path, autoescape=True))
     if before:
         query = query.where(LogEntry.index < before)
@@ -353,12 +359,12 @@ def entries_below(path: str, before: int, limit: int) -> Sequence[LogEntry]:
 
 
 def lot(code: str) -> Lot | None:
-    """The lot of that code."""
+    """Return the random draw with this code, or None."""
     return db.session.scalar(select(Lot).where(Lot.code == code))
 
 
 def lots_of_number(lot: Lot) -> Sequence[Lot]:
-    """The other lots of its place that named the very same number for the same purpose and are not drawn."""
+    """Return the area's other pending draws with the same purpose, number source and due time."""
     query = select(Lot).where(
         Lot.id != lot.id,
         Lot.place_id == lot.place_id,
@@ -371,7 +377,7 @@ def lots_of_number(lot: Lot) -> Sequence[Lot]:
 
 
 def lot_places(lot_id: int) -> Sequence[LotPlace]:
-    """A lot's population, in the order drawn, else by code."""
+    """Return a draw's entrants in drawn order, or by code if it is not drawn yet."""
     if waiting := population.waiting(lot_id):
         return [LotPlace(lot_id=lot_id, code=code, member_id=member) for code, member in waiting.items()]
     query = select(LotPlace).where(LotPlace.lot_id == lot_id)
@@ -379,7 +385,7 @@ def lot_places(lot_id: int) -> Sequence[LotPlace]:
 
 
 class Quoted(NamedTuple):
-    """A part of an entry that holds somebody's words."""
+    """The location and time of a log entry part that quotes user text."""
 
     log: str
     entry: int
@@ -388,7 +394,7 @@ class Quoted(NamedTuple):
 
 
 def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[Quoted]:
-    """The parts of a place's entries of these kinds that are just these words, and not withheld."""
+    """Return the unredacted parts that equal `words` in an area's log entries of these kinds, oldest first."""
     query = (
         select(Log.code, LogEntry.index, ContentPart.name, LogEntry.issued_at)
         .join(LogEntry, LogEntry.log_id == Log.id)

@@ -1,4 +1,4 @@
-"""When a gate is open: pure. A gate needs *over and no open objection* (procedure: Notices)."""
+"""Pure rules and errors for notice holds. Release requires an ended period and no open objection."""
 
 from __future__ import annotations
 
@@ -85,9 +85,12 @@ NOT_A_NUMBER = Refusal("not_a_number", N_("公开号码只能是数字。"), N_(
 def gate_at(
     confirmed_at: datetime | None, unconfirmed_at: datetime | None, letter_box: bool
 ) -> datetime | None:
-    """When a notice's gate opens: noon of the next working day, the letter box confirmed; else of the third."""
+    """Return a notice's release time: `confirmed_at` if the letter box was checked, otherwise `unconfirmed_at`.
+
+    These are noon on the first and third working day after the period.
+    """
     return confirmed_at if letter_box else unconfirmed_at
 
 
 ONLY_OVER = N_("公示%(notice)s期满，没有未决的异议；%(subject)s不因此进入下一步。")
-"""What the log says of a subject of which no step waited for the notice any more."""
+"""The log message for a released subject that no longer had a step waiting for the notice."""

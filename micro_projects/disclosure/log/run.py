@@ -1,4 +1,4 @@
-"""A run of entries that one act puts in the log, written with as few statements as the database's guards allow."""
+"""Batched log writes for one transaction, using as few statements as the database triggers allow."""
 
 from __future__ import annotations
 
@@ -21,24 +21,24 @@ _POSTGRESQL = (
     "WITH grown AS (UPDATE log SET size = size + 1 WHERE id = %s RETURNING id) "  # noqa: S608  # nosec B608 - names of ours
     f"{_INTO} SELECT {', '.join(['%s'] * len(_COLUMNS))} FROM grown"
 )
-"""The head grows by one and an entry stands at it, by one statement: the driver sends many without waiting."""
+"""One statement increments the log size and inserts the entry, so that the driver can pipeline many."""
 
 
 class Run:
-    """The locked head of the log, kept in memory between one entry and the next."""
+    """An in-memory buffer of new entries, parts and Merkle nodes for a locked log."""
 
     def __init__(self, log_id: int, size: int, stored: merkle.Read) -> None:
         self.log_id, self.size, self._stored = log_id, size, stored
         self.places: dict[int, str] = {}
-        """The codes of the places that its entries named."""
+        """A cache of area codes by id."""
         self.outages: dict[datetime, Outage | None] = {}
-        """The outage that its entries of an instant name, where they call somebody late."""
+        """A cache of the preceding outage by time, for entries that report a missed deadline."""
         self._entries: list[Mapping[str, Any]] = []
         self._nodes: dict[tuple[int, int], bytes] = {}
         self._parts: list[tuple[Any, ...]] = []
 
     def put(self, entry: LogEntry, parts: Mapping[str, tuple[str, bytes, bytes]]) -> None:
-        """One entry at the head; of each part, by its name, the media type, salt and bytes."""
+        """Buffer `entry` at the next index. `parts` maps each name to (media type, salt, bytes)."""
         entry.log_id, entry.index = self.log_id, self.size
         self.size += 1
         self._entries.append(vars(entry))
@@ -50,7 +50,7 @@ class Run:
         return self._nodes.get((level, index)) or self._stored(level, index)
 
     def store(self) -> None:
-        """The entries, each checked by the database to stand at the head; then the tree's nodes and the contents."""
+        """Write the buffered entries, Merkle nodes and parts to the database and clear the buffer."""
         if not self._entries:
             return
         db.session.flush()

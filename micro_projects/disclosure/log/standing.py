@@ -1,7 +1,7 @@
-"""What the lower packages' acts put in the log: the calendar, rolls by their size, who holds which role, a cycle's end.
+"""Event listeners that publish calendar versions, roll sizes, role holders and cycle changes to the log.
 
-Those packages stand below the log and tell (``kernel.hooks``); this package discloses. Before a district's log begins
-there is nothing to write into: its first entries then say how things stand (`begin`).
+The packages that own this data are in lower layers, so they emit events instead of publishing. Before the log
+exists nothing is published; `begin` then records the current state.
 """
 
 from __future__ import annotations
@@ -42,11 +42,11 @@ CYCLE_ENDED_CARRYING = N_(
     "%(year)d年度民生微实事结束：全部提案和项目都已了结，剩余资金按实施细则的比例结转下年，其余退回财政。"
 )
 UNNAMED = ("supervisor", "contractor")
-"""Roles whose holders are not listed: residents drawn by lot, and firms, which contracts name."""
+"""Roles whose holders are not listed: randomly drawn residents, and contractors, whom contracts name."""
 
 
 def begin(top: Place, now: datetime) -> None:
-    """A district's log has begun: the calendar in force, who holds which role, how many stand on each roll."""
+    """Write a new log's opening entries: the current calendar, role holders and roll sizes."""
     calendar_made(top, now)
     for place in places.below([top.path]):
         if any(one.role not in UNNAMED for one in office_queries.offices([place.path], now)):
@@ -56,7 +56,7 @@ def begin(top: Place, now: datetime) -> None:
 
 
 def calendar_made(top: Place, now: datetime) -> None:
-    """An edition of the calendar comes into use: whole, so that every period can be worked out again."""
+    """Publish the new working-day calendar in full, so that anyone can recompute every period."""
     if not has_log():
         return
     years, days = places.calendar_years(), places.calendar_days()
@@ -80,7 +80,7 @@ def calendar_made(top: Place, now: datetime) -> None:
 
 
 def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
-    """A roll was drawn up or added to: how many, never who."""
+    """Publish a roll's size after it was created or added to. Names are never published."""
     if not has_log():
         return
     size = people.roll_size(place.id)
@@ -95,12 +95,12 @@ def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
 
 
 def role_given(holding: RoleHolding, now: datetime) -> None:
-    """Somebody takes up a role."""
+    """Publish that a person was given a role, unless the role is in `UNNAMED`."""
     _role("people.role_given", GIVEN, holding, now)
 
 
 def role_ended(holding: RoleHolding, now: datetime) -> None:
-    """Somebody's term ends on a day."""
+    """Publish the date a person's role ends, unless the role is in `UNNAMED`."""
     _role("people.role_ended", ENDED, holding, now)
 
 
@@ -130,7 +130,7 @@ def _facts(office: office_queries.Office) -> dict[str, Any]:
 
 
 def password_reset(person_id: int, place: Place, now: datetime) -> None:
-    """An administrator can sign in for somebody in office: everybody reads it, they themselves first."""
+    """Publish that a role holder's password was reset, because the administrator could now sign in as them."""
     offices = [one for one in office_queries.offices_of(person_id, now) if one.role not in UNNAMED]
     if not offices or not has_log():
         return
@@ -146,7 +146,7 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """Beside the rule pack (C1): who holds which role in the community and above it, in full."""
+    """Publish the role holders of the community and its parent areas when a cycle opens, alongside C1."""
     place = db.session.get_one(Place, cycle.place_id)
     _holders(place, people.list_ancestor_paths(place.path), now)
 
@@ -164,7 +164,7 @@ def _holders(place: Place, paths: list[str], now: datetime) -> None:
 
 
 def phases_of(cycle: Cycle) -> list[dict[str, str | None]]:
-    """A cycle's dates as they are disclosed."""
+    """Return a cycle's phases with ISO start and end times, as published in the log."""
     return [
         {
             "ends_at": phase.ends_at.isoformat() if phase.ends_at else None,
@@ -176,7 +176,7 @@ def phases_of(cycle: Cycle) -> list[dict[str, str | None]]:
 
 
 def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
-    """Other dates than those that stood with the rule pack."""
+    """Publish a cycle's new phase dates after it was postponed by `days`."""
     ends = cycles.phases(cycle.id)["proposing"].ends_at
     disclose_about(
         cycle,
@@ -193,7 +193,7 @@ def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
 
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """C3."""
+    """Publish the end of a cycle (C3)."""
     disclose_about(
         cycle,
         "cycle.ended",

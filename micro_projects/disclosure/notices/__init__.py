@@ -1,1 +1,4 @@
-"""Notices (公示) and disclosures as people see them."""
+"""Posting and releasing public notices (公示), and the pages for notices, log entries and random draws.
+
+Start with `actions.py`; `page_queries.py` loads the data for the pages.
+"""

@@ -1,4 +1,4 @@
-"""Posting notices, reporting them posted, confirming the letter box, letting gates open."""
+"""Post notices, record board postings and letter box checks, and release or enforce notice holds."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ def post_notice(
     attachments: Mapping[str, tuple[str, bytes]] | None = None,
     reason_code: str | None = None,
 ) -> Notice:
-    """Disclose a notice (公示) of `kind` about `subjects` and start its period.
+    """Publish a notice (公示) of `kind` about `subjects`, start its period and return it.
 
-    `owner` is the cycle (C1, D1–D3) or the project (E1–E6) the notice is filed under; its code is
-    ``<owner>-<kind>``, with ``.2``, ``.3`` … for each later one. The period's days come from the cycle's
-    rule pack; a kind the pack has no days for gates nothing.
+    `owner` is the cycle (C1, D1–D3) or project (E notices) it is filed under. The code is `<owner>-<kind>`, with
+    `.2`, `.3` and so on for later ones. The period comes from the cycle rules; a kind without one holds nothing
+    back.
     """
     assert owner.cycle_id is not None
     days = cycles.by_id(owner.cycle_id).pack.notice_days.get(kind)
@@ -81,7 +81,8 @@ def post_notice(
     bulk.insert_rows(
         NoticeSubject, "notice_id subject_id gated", [(notice.id, one.id, bool(period)) for one in subjects]
     )
-    if supersedes and entry.supersedes is None:  # of an earlier log: nothing else says that it is replaced
+    # the old notice is in an earlier log, so nothing else marks it as replaced
+    if supersedes and entry.supersedes is None:
         shut_gates([supersedes], [one.id for one in subjects])
     journal.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
     notifications.posted(notice, _people(subjects), now)
@@ -90,14 +91,14 @@ def post_notice(
 
 
 def _back(corrected: Notice | None) -> int | None:
-    """Where what is corrected stands in this log; a notice of a log before it is named by its code alone."""
+    """Return the log index of the corrected notice, or None if there is none or it is in an earlier log."""
     if corrected is None or corrected.log_id != current_log().id:
         return None
     return corrected.log_index
 
 
 def _people(subjects: Sequence[Subject]) -> dict[str, set[int]]:
-    """Who is told, by the title of what the notice says about them: authors, contractors, kin."""
+    """Return the ids of the people to notify (authors, contractors, relatives), by subject title."""
     titles = letter_queries.titles(subjects)
     told: dict[str, set[int]] = {}
     for subject_id, people in interested.of(subjects).items():
@@ -148,7 +149,10 @@ def _period_facts(
 
 
 def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, now: datetime) -> None:
-    """The worker reports the sheet hung on a board, with place and photo; disclosed with the hash of both."""
+    """Record that a worker posted the printed notice on a board, and publish the hashes of the PDF and photo.
+
+    A late or repeated posting may extend the period. Raises `Refused` if the PDF or the photo is missing.
+    """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
     sheet = sheet_queries.hash_of(notice.id)
     require(sheet is not None, sheet_rules.NO_SHEET_YET)
@@ -166,7 +170,10 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
 
 
 def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
-    """After the last day a worker confirms the letter box holds no further objection."""
+    """Record and publish that a worker checked the letter box for objections after the period ended.
+
+    Raises `Refused` if the period is still running or due an extension, or the box was already checked.
+    """
     permit(by, "notice.confirm_letter_box", notice.place_id, notice.path)
     ends = require_found(notice.ends_at, NO_PERIOD)
     require(now >= ends, rules.NOT_OVER_YET, ends=ends)
@@ -177,7 +184,11 @@ def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
 
 
 def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
-    """Let a gate open: the clock's act; refused while the notice runs or an objection is open (invariant 2)."""
+    """Release a subject from a notice's hold, publish that and emit `notice_released`.
+
+    Called by the scheduler. Raises `Refused` if the notice is running, due an extension or objected to (invariant
+    2).
+    """
     permit(by, "notice.release", notice.place_id, notice.path)
     require_over(notice, subject, now)
     require(not extension_queries.unsettled(notice, now), extension_rules.NOT_ALONE)
@@ -206,7 +217,7 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
 
 
 def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
-    """What these notices tell of these subjects holds no more: what they have not let go yet, they never will."""
+    """Mark these notices as no longer applying to these subjects, so that pending holds are never released."""
     db.session.execute(
         update(NoticeSubject)
         .where(
@@ -243,7 +254,7 @@ def _disclose_release(notice: Notice, subject: Subject, msgid: str, now: datetim
 
 
 def require_over(notice: Notice, subject: Subject, now: datetime) -> None:
-    """Refuse unless the notice's gate time has come and no open objection holds `subject`."""
+    """Raise `Refused` unless the notice's release time has come and no open or upheld objection holds `subject`."""
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
     )
@@ -255,7 +266,11 @@ def require_over(notice: Notice, subject: Subject, now: datetime) -> None:
 
 
 def require_gate(subject: Subject, kind: str, now: datetime) -> Notice:
-    """The guard of every step behind a notice: over, let go by the clock, and no open objection (invariant 2)."""
+    """Return the subject's newest notice of `kind`, as the precondition of the step that waits for it.
+
+    Raises `Refused` unless the notice has ended, was released by the scheduler and has no open objection (invariant
+    2).
+    """
     row = queries.newest(subject.id, kind)
     require(row is not None, rules.NO_NOTICE)
     assert row is not None

@@ -1,4 +1,4 @@
-"""How a correction reads: the chain of entries that correct one another, and what changed between two of them."""
+"""Find the chain of log entries that correct one another, and compare two versions."""
 
 from __future__ import annotations
 
@@ -20,18 +20,21 @@ LONGEST_CHAIN = 100
 
 
 def chain(entry: LogEntry) -> Sequence[LogEntry]:
-    """Every entry that corrects another of the same story, this one among them, newest first: one statement."""
+    """Return the chain of corrections that includes `entry`, newest first, in one query."""
     return db.session.scalars(*_chain(entry.log_id, entry.index)).all()
 
 
 @built_once
 def _chain(log_id: int, index: int) -> Executable:
-    """Back to the story's first entry, then on from there."""
+    """Build a recursive query that follows `supersedes` back to the original entry, then forward to all
+    corrections.
+    """
     entries, here = select(LogEntry.index, LogEntry.supersedes), LogEntry.log_id == log_id
     this = entries.where(here, LogEntry.index == index).cte("earlier", recursive=True)
     earlier = this.union(entries.where(here, LogEntry.index == this.c.supersedes))
     first = select(earlier.c.index, earlier.c.supersedes).cte("chain", recursive=True)
-    by_no_index = LogEntry.log_id + 0 == log_id  # or a newer SQLite reads the whole log
+    # disables an index that makes newer SQLite versions scan the entire log
+    by_no_index = LogEntry.log_id + 0 == log_id
     whole = first.union(entries.where(by_no_index, LogEntry.supersedes == first.c.index))
     return (
         select(LogEntry)
@@ -42,21 +45,21 @@ def _chain(log_id: int, index: int) -> Executable:
 
 
 class Change(NamedTuple):
-    """One thing that reads differently now."""
+    """A labelled word-level difference between two versions of an entry."""
 
     label: str
     parts: list[word_diff.Change]
 
 
 def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str = "") -> list[Change]:
-    """What differs between two disclosures as read: the sentence, then line by line; withheld parts left out."""
+    """Return the differences between two entries' parts: the message, then each fact. Redacted parts are skipped."""
     made = []
     before, after = _text(old), _text(new)
     if before is not None and after is not None and before != after:
         made.append(Change("", word_diff.changes(before, after)))
     facts = page_queries.facts_of(new)
     was, now = _lines(page_queries.facts_of(old), kind), _lines(facts, kind)
-    # a supplement says only what changed, in full length: what it does not speak of still stands
+    # A supplement lists only what changed, so facts that it omits are not deletions.
     gone = [] if facts is None or facts.get("supplement") else [label for label in was if label not in now]
     for label in [*now, *gone]:
         a, b = was.get(label, ""), now.get(label, "")
@@ -71,7 +74,7 @@ def _text(parts: dict[str, ContentPart]) -> str | None:
 
 
 def _lines(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
-    """Every value as read, by the way to it: ``FT-LH-2026-001 坡道 › 估价``."""
+    """Return each formatted fact keyed by its label path, such as `FT-LH-2026-001 坡道 › 估价`."""
     made: dict[str, str] = {}
     if facts:
         _gather(facts_view.block(facts, without=facts_view.PERIOD | {"pack"}, at=Where(kind)), "", made)

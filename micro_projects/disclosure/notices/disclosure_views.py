@@ -1,4 +1,4 @@
-"""One disclosure: for people, for programs (alone and 256 at a time), and each of its parts."""
+"""Routes for log entries: as a page, as JSON (singly or in batches of 256) and as individual parts."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.downloads import save_as
 
-__all__ = ["redaction_views"]  # what may be withheld of it
+__all__ = ["redaction_views"]  # imported to register the redaction routes
 
 
 @bp.get("/disclosures/<log>/<int:index>")
 @allow("disclosure.read")
 def disclosure(log: str, index: int) -> Any:
-    """One disclosure: its sentence, its parts, its entry, what corrects it."""
+    """Show a log entry with its content, corrections, redactions and signature status."""
     leaf = page_queries.leaf(log, index)
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
@@ -67,7 +67,7 @@ def disclosure(log: str, index: int) -> Any:
 @bp.get("/disclosures/<log>/<int:index>.json")
 @allow("disclosure.read")
 def disclosure_json(log: str, index: int) -> Any:
-    """One disclosure for a program: entry, manifest, each part with its salt (docs/evidence.md)."""
+    """Return a log entry as JSON with its manifest and salted parts (docs/reference/log-format.md)."""
     leaf = page_queries.leaf(log, index)
     made = machine_form.form(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
     return _readable(Response(made, mimetype="application/json"), machine_form.tag(made))
@@ -76,12 +76,12 @@ def disclosure_json(log: str, index: int) -> Any:
 @bp.get("/disclosures/<log>/batch/<int:number>.jsonl")
 @allow("disclosure.read")
 def batch(log: str, number: int) -> Any:
-    """The machine forms of the entries 256·number … 256·number+255, a line each."""
+    """Return batch `number` of a log, up to 256 entries, as JSON Lines; 404 if the batch is empty."""
     row = page_queries.log(log)
     size = machine_form.batch_size(row, number)
     require(size > 0, rules.NO_ENTRY)
     answer = _readable(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
-    if answer.status_code == 200:  # whole, with its length: a verifier takes a line that lacks for a fault
+    if answer.status_code == 200:  # not streamed: a verifier would treat a truncated response as a fault
         answer.set_data(b"".join(machine_form.batch(row.id, row.code, number, size)))
     return answer
 
@@ -89,7 +89,7 @@ def batch(log: str, number: int) -> Any:
 @bp.get("/disclosures/<log>/<int:index>/parts/<name>")
 @allow("disclosure.read")
 def part(log: str, index: int, name: str) -> Any:
-    """One part's exact bytes, to be saved: what is hashed with its salt."""
+    """Download the exact bytes of one part of a log entry; 404 if it is missing or redacted."""
     one = page_queries.parts(page_queries.leaf(log, index).entry).get(name)
     require(one is not None and one.body is not None, rules.NO_ENTRY)
     assert one is not None and one.body is not None
@@ -100,9 +100,9 @@ def part(log: str, index: int, name: str) -> Any:
 
 
 def _readable(answer: Response, tag: str) -> Response:
-    """Readable from any page, asked for again only when it changed: when a part was withheld."""
+    """Add CORS and ETag revalidation headers to the response and return it."""
     answer.headers["Access-Control-Allow-Origin"] = "*"
     answer.headers["Cache-Control"] = "public, no-cache"
     answer.set_etag(tag)
-    answer.make_conditional(request)  # changes it into the 304 where nothing changed
+    answer.make_conditional(request)  # becomes a 304 if the ETag matches
     return answer

@@ -1,4 +1,4 @@
-"""A public lot's page: who is in it, whence its number, the order drawn, and how to draw it again."""
+"""The page of a public random draw: entrants, number source, result and how to reproduce it."""
 
 from __future__ import annotations
 
@@ -23,20 +23,20 @@ from micro_projects.web.form_handling import handle_form
 
 PURPOSES = lots.PURPOSES
 SHOWN = 100
-"""Codes on one page: a lot may be among the whole roll."""
+"""Codes per page. A draw may cover the entire roll."""
 
 
 @bp.get("/lots/<code>")
 @allow("lot.read")
 def lot(code: str) -> Any:
-    """One lot."""
+    """Show a random draw's page."""
     return _page(code, EnterNumber())
 
 
 @bp.post("/lots/<code>/number")
 @allow("lot.enter_number")
 def enter_number(code: str) -> Any:
-    """Enter its public number: two people, each for themself."""
+    """Handle one of the two independent entries of a draw's public number."""
     form = EnterNumber()
     one = page_queries.lot_page(code).lot
     return handle_form(
@@ -48,12 +48,12 @@ def enter_number(code: str) -> Any:
 
 
 def _asked() -> str:
-    """A code, or its beginning, however it is typed."""
+    """Return the `q` search parameter, a draw code prefix, normalised to lower case without spaces."""
     return "".join(normalize("NFKC", paging.after("q")).lower().split())
 
 
 def _shown(codes: Sequence[tuple[str, int | None]], asked: str) -> paging.Page[tuple[str, int | None]]:
-    """A lot's population never changes: a place in it is a key."""
+    """Return one page of the codes that start with `asked`. Offsets are stable because the population is fixed."""
     begin, fitting = paging.after_id(), [one for one in codes if one[0].lower().startswith(asked)]
     return paging.page(fitting[begin : begin + SHOWN + 1], lambda _: begin + SHOWN, SHOWN)
 

@@ -1,4 +1,4 @@
-"""What the pages of notices, disclosures, lots and the log show: a fixed number of statements each."""
+"""Queries for the notice, log and random draw pages, each with a fixed number of SQL statements."""
 
 from __future__ import annotations
 
@@ -46,28 +46,28 @@ Made = TypeVar("Made")
 
 @unpacks_until("made")
 class Posted(NamedTuple):
-    """A notice with its leaf, log and place."""
+    """A notice with its log entry, log and area."""
 
     notice: Notice
     entry: LogEntry
     log: Log
     place: Place
     made: str | None
-    """The forms of its sheet that were made, with their sizes: ``a4:78123,a3:79001``."""
+    """The generated PDF formats and their sizes in bytes, such as `a4:78123,a3:79001`."""
     of_cycle: Cycle | None = None
-    """Whose rules its deadlines follow."""
+    """The cycle whose rules set the notice's deadlines."""
     was_down: bool = False
-    """Whether an outage fell into its period."""
+    """Whether an outage overlapped the notice's period."""
 
     def sheets(self, disclosed: Mapping[str, ContentPart]) -> dict[str, int]:
-        """The size in bytes of each form; 0 while a part of what it shows is withheld."""
+        """Return each PDF's size in bytes by format; sizes are 0 while any part in `disclosed` is redacted."""
         whole = all(part.body is not None for part in disclosed.values())
         pairs = (one.split(":") for one in (self.made or "").split(",") if one)
         return {form: int(size) if whole else 0 for form, size in pairs}
 
 
 def posted(code: str) -> Posted:
-    """The notice of that code; refused (404) when there is none."""
+    """Load the notice with this code and its page data. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_posted(code)).first(), NO_NOTICE_FOUND)
     return Posted(*row)
 
@@ -94,7 +94,7 @@ def _posted(code: str) -> Executable:
 
 
 def parts(entry: LogEntry) -> dict[str, ContentPart]:
-    """What a leaf disclosed, by name."""
+    """Return a log entry's content parts by name."""
     return {part.name: part for part in db.session.scalars(*_parts(entry.log_id, entry.index))}
 
 
@@ -105,7 +105,7 @@ def _parts(log_id: int, index: int) -> Select[ContentPart]:
 
 
 def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
-    """The machine form, names and own words put back in their place; None when it was withheld."""
+    """Return an entry's facts with names and user text filled in from its parts; None if the facts are redacted."""
     part = disclosed.get("facts")
     if part is None or part.body is None:
         return None
@@ -119,7 +119,7 @@ def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
 
 
 def described(subjects: Iterable[Subject]) -> dict[int, Described]:
-    """Titles and addresses by id: one statement per kind."""
+    """Return each subject's title and URL by id, with one query per subject kind."""
     ids: dict[str, list[int]] = defaultdict(list)
     for subject in subjects:
         ids[subject.kind].append(subject.id)
@@ -131,7 +131,7 @@ def described(subjects: Iterable[Subject]) -> dict[int, Described]:
 
 
 class Report(NamedTuple):
-    """A posting report with its photo and who made it; what was found of the sheet since, and hints not looked at."""
+    """A posting report with its photo, reporter, confirmed damage report and count of pending damage reports."""
 
     report: PostingReport
     photo: File | None
@@ -141,7 +141,7 @@ class Report(NamedTuple):
 
 
 def reports(notice_id: int) -> Sequence[Report]:
-    """Where and when the sheet was hung, oldest first."""
+    """Return the reports of where and when a notice was posted on boards, oldest first."""
     return [Report(*row) for row in db.session.execute(*_reports(notice_id))]
 
 
@@ -158,7 +158,7 @@ def _reports(notice_id: int) -> Executable:
 
 
 class Sibling(NamedTuple):
-    """Another notice of the same kind and owner."""
+    """One of the notices that share a kind and owner."""
 
     code: str
     number: int
@@ -168,7 +168,7 @@ class Sibling(NamedTuple):
 
 
 def siblings(notice: Notice) -> Sequence[Sibling]:
-    """All notices of the same kind under the same owner, with what each corrects, oldest first."""
+    """Return all notices with this notice's kind and owner, with the log index each corrects, oldest first."""
     return [Sibling(*row) for row in db.session.execute(*_siblings(notice.owner_code, notice.kind))]
 
 
@@ -183,17 +183,20 @@ def _siblings(owner_code: str, kind: str) -> Executable:
 
 
 class Listed(NamedTuple):
-    """A line of a place's list of notices."""
+    """A row in an area's list of notices."""
 
     notice: Notice
     entry: LogEntry
     rank: int
-    """0 while it runs, 1 after."""
+    """The sort group: 0 while the notice is running, 1 afterwards."""
     open: int
 
 
 def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) -> Sequence[Listed]:
-    """Notices below a path: running ones first, each newest first; after a (rank, id)."""
+    """Return a page of notices in an area and its subareas: running ones first, then newest first.
+
+    `after` is the (rank, id) pagination cursor.
+    """
     rows = db.session.execute(*_listed(path, now, *(after or (-1, 0)), limit))
     return [Listed(row[0], row[1], row[2], row[3]) for row in rows]
 
@@ -218,7 +221,7 @@ def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) 
 
 
 def log(code: str) -> Log:
-    """The log of that code; refused (404) when there is none."""
+    """Return the log with this code. Raises `Refused` (404) if there is none."""
     row: Log | None = db.session.scalars(*_log(code)).first()
     return require_found(row, NO_LOG)
 
@@ -231,7 +234,7 @@ def _log(code: str) -> Select[Log]:
 def entries(
     log_id: int, before: int | None, limit: int, kind: str = "", path: str = ""
 ) -> Sequence[LogEntry]:
-    """A log's entries, newest first, before an index; only of a kind, only below a path."""
+    """Return a log's entries below index `before`, newest first, optionally filtered by kind and area path."""
     query, given = _entries(log_id, limit)
     if kind:
         query = query.where(LogEntry.kind == kind)
@@ -248,7 +251,7 @@ def _entries(log_id: int, limit: int) -> Select[LogEntry]:
 
 
 class Leaf(NamedTuple):
-    """A leaf with its log and place, the notice it is (if one), and the entry that corrects it."""
+    """A log entry with its log, its area and, if it is a notice, the notice's code."""
 
     entry: LogEntry
     log: Log
@@ -257,7 +260,7 @@ class Leaf(NamedTuple):
 
 
 def leaf(log_code: str, index: int) -> Leaf:
-    """One entry of a log; refused (404) when there is none."""
+    """Load a log entry with its log and area. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_leaf(log_code, index)).first(), NO_ENTRY)
     return Leaf(row[0], row[1], row[2], row[3])
 
@@ -274,7 +277,10 @@ def _leaf(log_code: str, index: int) -> Executable:
 
 
 def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
-    """Run a tree function over stored nodes with one statement: a dry run tells which it reads."""
+    """Run the Merkle function `work` on a log's stored nodes and return its result.
+
+    A dry run finds which nodes it reads, so that they can be fetched in one query.
+    """
     wanted: list[tuple[int, int]] = []
 
     def ask(level: int, index: int) -> bytes:
@@ -285,7 +291,7 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     by_level: dict[int, set[int]] = defaultdict(set)
     for level, index in wanted:
         by_level[level].add(index)
-    # a search of the key for each level: a list of (level, index) pairs would have SQLite read the whole log
+    # One key lookup per level: a list of (level, index) pairs would make SQLite scan the entire log.
     each = (
         and_(LogNode.log_id == log_id, LogNode.level == level, LogNode.index.in_(of))
         for level, of in by_level.items()
@@ -296,7 +302,7 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
 
 
 class LotPage(NamedTuple):
-    """A lot, where it belongs, and who entered its number."""
+    """A random draw with its area, the names of the two people who entered its number, and any related objection."""
 
     lot: Lot
     place: Place
@@ -306,7 +312,7 @@ class LotPage(NamedTuple):
 
 
 def lot_page(code: str) -> LotPage:
-    """The lot of that code; refused (404) when there is none."""
+    """Load the page data of the random draw with this code. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_select_lot_page(code)).first(), NO_LOT)
     return LotPage(*row)
 
@@ -325,7 +331,7 @@ def _select_lot_page(code: str) -> Select[Lot, Place, str, str, str]:
 
 
 def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
-    """A lot's codes with their rank, in the order drawn; before all of it is known, by code."""
+    """Return a draw's (code, rank) pairs in drawn order; until it is complete, sorted by code with rank None."""
     if db.session.get_one(Lot, lot_id).drawn_at is None:
         return [(code, None) for code in population.of_lot(lot_id)]
     query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
@@ -333,7 +339,7 @@ def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
 
 
 def lot_entries(lot: Lot) -> Sequence[LogEntry]:
-    """Where a lot was disclosed: prepared, drawn."""
+    """Return the log entries that published a draw's preparation and result."""
     query = select(LogEntry).where(
         LogEntry.subject_kind == lot.subject_kind,
         LogEntry.subject_id == lot.subject_id,
@@ -344,7 +350,7 @@ def lot_entries(lot: Lot) -> Sequence[LogEntry]:
 
 
 def log_of(lot: Lot) -> Log | None:
-    """The log a lot's disclosures are in."""
+    """Return the newest log with entries about the draw's subject, or None."""
     return db.session.scalar(
         select(Log)
         .join(LogEntry, LogEntry.log_id == Log.id)
@@ -355,7 +361,7 @@ def log_of(lot: Lot) -> Log | None:
 
 
 def subject_of(entry: LogEntry) -> Described | None:
-    """What a disclosure is about, when some package shows it."""
+    """Return the title and URL of a log entry's subject, or None if it has none that a package can describe."""
     if entry.subject_kind is None or entry.subject_id is None:
         return None
     return described([Subject(entry.subject_kind, entry.subject_id)]).get(entry.subject_id)

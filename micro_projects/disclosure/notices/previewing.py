@@ -1,4 +1,4 @@
-"""The page that shows what an act would publish, before it is done (web.preview)."""
+"""The confirmation page that previews what an action would publish (see `web.preview`)."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from micro_projects.web import preview
 from micro_projects.web.preview import WouldPublish
 
 MOST_PICTURE = 2 * 1024 * 1024
-"""A picture larger than this is named, not shown."""
+"""The largest image shown inline, in bytes. Larger ones are only listed by name."""
 
 
 @dataclass(frozen=True, slots=True)
 class Paper:
-    """An attachment as it is shown: a text, or a picture's address."""
+    """An attachment prepared for the preview, with its text or image data URL."""
 
     name: str
     media: str
@@ -34,25 +34,25 @@ class Paper:
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """One disclosure on the page."""
+    """One prospective log entry, formatted for the preview page."""
 
     name: str
     text: str
-    """The binding Chinese sentence."""
+    """The binding Chinese text."""
     ends_at: datetime | None
-    """When the period it starts is over; None when it starts none."""
+    """The end of the notice period that the entry starts, or None."""
     glance: Table | None
     block: Block
     pack: PackShown | None
     papers: Sequence[Paper]
     drawn: bool
-    """It draws lots: what is drawn is not known before."""
+    """Whether the entry is a random draw, whose result cannot be previewed."""
     provisional: bool = False
-    """Its period rests on a year whose holidays the calendar lacks."""
+    """Whether its period depends on a year whose holidays are not in the calendar yet."""
 
 
 def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[str, str]]) -> str:
-    """All of it, with the button that does it and the one that goes back."""
+    """Render the preview of the entries in `would`, with confirm and back buttons that resubmit `fields`."""
     return render_template(
         "disclosure/preview.html",
         would=shown(would),
@@ -64,7 +64,7 @@ def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[st
 
 
 def shown(would: Sequence[WouldPublish]) -> list[Shown]:
-    """The same for a page of its own."""
+    """Format prospective log entries for display on a preview page."""
     return [_shown(one) for one in would]
 
 

@@ -1,4 +1,4 @@
-"""The clock reminds, once of each thing, by letter: workers, those with a part, objectors, handlers."""
+"""Scheduled jobs that remind workers, interested people, objectors and handlers, once per deadline."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def _unsent(job: str, since: Mapping[str, datetime]) -> Iterator[Due]:
 
 
 def ending(now: datetime) -> Iterator[Due]:
-    """Periods about to end; made longer, they are told of again."""
+    """Yield a reminder item for each notice about to end. An extended notice gets a new reminder."""
     found = {
         f"{n.id}:{n.ends_at.isoformat()}": n.ends_at - queries.BEFORE
         for n in queries.ending(now)
@@ -37,12 +37,12 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_end(due: Due, now: datetime) -> None:
-    """Tell those with a part, objectors, and of a cycle's notices the council."""
+    """Remind interested people, objectors and, for D notices, the council that a notice is about to end."""
     reminder_notifications.ending(_notice(due), now)
 
 
 def sheets(now: datetime) -> Iterator[Due]:
-    """From nine in the morning of the first working day: on no board yet."""
+    """Yield a reminder item for each notice still on no board at 09:00 on its first working day."""
     found = {}
     for notice in queries.unposted(now):
         calendar = places.edition(notice.calendar_version)
@@ -53,12 +53,12 @@ def sheets(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_sheet(due: Due, now: datetime) -> None:
-    """Tell the workers."""
+    """Remind the community workers to post a notice on the board."""
     reminder_notifications.sheet(_notice(due), now)
 
 
 def boxes(now: datetime) -> Iterator[Due]:
-    """Letter boxes to look into before noon."""
+    """Yield a reminder item for each notice whose letter box must be checked by noon."""
     found = {
         f"{n.id}:{n.gate_confirmed_at.isoformat()}": n.gate_confirmed_at - queries.BEFORE_NOON
         for n in queries.unconfirmed(now)
@@ -68,12 +68,12 @@ def boxes(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_box(due: Due, now: datetime) -> None:
-    """Tell the workers."""
+    """Remind the community workers to check a notice's letter box."""
     reminder_notifications.box(_notice(due), now)
 
 
 def clocks(now: datetime) -> Iterator[Due]:
-    """Objections about to be overdue, and rejections about to stand."""
+    """Yield a reminder item for each objection whose handling or appeal deadline is near."""
     found = {
         f"{o.id}:{o.due_at.isoformat()}": o.due_at - queries.BEFORE
         for o in queries.running_out(now)
@@ -83,7 +83,7 @@ def clocks(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_clock(due: Due, now: datetime) -> None:
-    """Tell whoever has the next step: the handler, the panel's members who did not vote, or the objector."""
+    """Remind whoever must act next on an objection: its handler, panel members yet to vote, or the objector."""
     one = db.session.get_one(Objection, int(due.key.split(":")[0]))
     require_due(one.state in OPEN_STATES and one.due_at == due.due_at + queries.BEFORE)
     if one.state == "rejected":
@@ -95,7 +95,7 @@ def remind_of_clock(due: Due, now: datetime) -> None:
         reminder_notifications.handle([who for who in waiting if _holds(who, one, notice, now)], one, now)
     elif one.handler_id is not None and _holds(one.handler_id, one, notice, now):
         reminder_notifications.handle([one.handler_id], one, now)
-    else:  # nobody without a part was found, or they have left: those who could find somebody
+    else:  # no impartial handler, or they have left: alert the officers
         officers, districts = objections.holders(notice.path, now)
         reminder_notifications.nobody([*officers, *districts], one, now)
 

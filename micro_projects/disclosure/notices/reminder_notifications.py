@@ -1,4 +1,4 @@
-"""What people are reminded of, and by when."""
+"""Reminder notifications about notice and objection deadlines."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ NOBODY = N_("异议%(code)s还没有人可以办理，%(due)s再指定一次；�
 
 
 def ending(notice: Notice, now: datetime) -> None:
-    """A period ends tomorrow: those with a part, whoever objected, and of a cycle's notice the council."""
+    """Remind interested people, objectors and, for D notices, the council that a notice ends tomorrow."""
     people = notifications.interested(notice)
     if notice.kind.startswith("D") and disclosure_hooks.list_council_members.is_implemented():
         people |= set(disclosure_hooks.list_council_members(notice.place_id))
@@ -33,32 +33,32 @@ def ending(notice: Notice, now: datetime) -> None:
 
 
 def sheet(notice: Notice, now: datetime) -> None:
-    """The sheet hangs nowhere."""
+    """Remind the community workers that a notice is not yet posted on a board."""
     midnight = datetime.combine(now.astimezone(ZONE).date() + timedelta(days=1), time(), ZONE)
     told = build_message(
         SHEET, notice=notice.code, until=midnight
-    )  # what "today" means, for whoever sends it on
+    )  # `until` defines "today" for delayed delivery
     send_notification(_workers(notice, now), told, f"/notices/{notice.code}/report", now)
 
 
 def box(notice: Notice, now: datetime) -> None:
-    """The letter box is to be looked into."""
+    """Remind the community workers to check a notice's letter box."""
     told = build_message(BOX, notice=notice.code, until=notice.gate_confirmed_at)
     send_notification(_workers(notice, now), told, f"/notices/{notice.code}", now)
 
 
 def handle(people: Iterable[int], one: Objection, now: datetime) -> None:
-    """An objection's clock runs out."""
+    """Remind `people` that the deadline for handling an objection is near."""
     _about(people, HANDLE, one, now)
 
 
 def appeal(people: Iterable[int], one: Objection, now: datetime) -> None:
-    """The time to appeal runs out."""
+    """Remind `people` that the deadline for appealing a rejected objection is near."""
     _about(people, APPEAL, one, now, private=one.shielded)
 
 
 def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
-    """Nobody without a part could be found."""
+    """Notify `people` that no impartial handler could be found for an objection."""
     _about(people, NOBODY, one, now)
 
 

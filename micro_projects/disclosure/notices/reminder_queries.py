@@ -1,4 +1,4 @@
-"""Who has to be reminded of what: periods near their end, sheets and boxes nobody saw to, clocks about to run out."""
+"""Queries for reminders: notices about to end, unposted notices, unchecked letter boxes and objection deadlines."""
 
 from __future__ import annotations
 
@@ -15,31 +15,31 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 
 BEFORE = timedelta(hours=39)
-"""Nine in the morning of the day before a last day that ends at 24:00."""
+"""The lead time from 09:00 on the previous day to a 24:00 deadline."""
 MORNING = timedelta(hours=15)
-"""Nine in the morning of a day that ends at 24:00."""
+"""The lead time from 09:00 to a 24:00 deadline on the same day."""
 BEFORE_NOON = timedelta(hours=3)
 LONGEST_HOLIDAY = timedelta(days=20)
 
 
 def ending(now: datetime) -> Sequence[Notice]:
-    """Notices whose last day is tomorrow or today."""
+    """Return the notices that end within `BEFORE` of now, that is, today or tomorrow."""
     return db.session.scalars(select_ending(now)).all()
 
 
 def select_ending(now: Moment) -> Select[Notice]:
-    """The statement for it."""
+    """Return a query for the notices that end within `BEFORE` of `now`."""
     query = select(Notice).where(Notice.ends_at > now, Notice.ends_at <= now + BEFORE)
     return query.order_by(Notice.ends_at, Notice.id)
 
 
 def unposted(now: datetime) -> Sequence[Notice]:
-    """Running notices on no board, posted not long ago."""
+    """Return the recent running notices that have never been reported as posted on a board."""
     return db.session.scalars(select_unposted(now)).all()
 
 
 def select_unposted(now: Moment) -> Select[Notice]:
-    """The statement for it."""
+    """Return a query for the recent running notices that have no posting report."""
     query = select(Notice).where(
         few_after(Notice.ends_at, now),
         Notice.posted_at > now - LONGEST_HOLIDAY,
@@ -49,12 +49,12 @@ def select_unposted(now: Moment) -> Select[Notice]:
 
 
 def unconfirmed(now: datetime) -> Sequence[Notice]:
-    """Notices over, something of them waiting, whose letter box nobody confirmed in the morning of the gate's day."""
+    """Return the ended notices that still hold a subject and whose letter box check is due this morning or late."""
     return db.session.scalars(select_unconfirmed(now)).all()
 
 
 def select_unconfirmed(now: Moment) -> Select[Notice]:
-    """The statement for it."""
+    """Return a query for the ended notices with a held subject whose letter box check is due or late."""
     query = select(Notice).where(
         Notice.ends_at <= now,
         Notice.letter_box_at.is_(None),
@@ -66,7 +66,7 @@ def select_unconfirmed(now: Moment) -> Select[Notice]:
 
 
 def running_out(now: datetime) -> Sequence[Objection]:
-    """Open objections whose time is over tomorrow or today."""
+    """Return the open objections whose deadline is today or tomorrow."""
     query = select(Objection).where(
         Objection.state.in_(OPEN_STATES), Objection.due_at > now, Objection.due_at <= now + BEFORE
     )
@@ -74,7 +74,7 @@ def running_out(now: datetime) -> Sequence[Objection]:
 
 
 def done(job: str, keys: Iterable[str]) -> set[str]:
-    """Which of these reminders were sent."""
+    """Return those of `keys` that the scheduled job `job` has already processed."""
     asked = list(keys)
     if not asked:
         return set()

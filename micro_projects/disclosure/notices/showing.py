@@ -1,4 +1,4 @@
-"""What the pages of this package say about a notice: its state, its sentence, what is shown of its facts."""
+"""Display helpers for notices and log entries: titles, status, summaries and formatted facts."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ from micro_projects.web.i18n.messages import format_message
 
 
 def sentence(entry: LogEntry) -> str:
-    """The plain sentence of an entry in the reader's language."""
+    """Return a log entry's summary in the reader's language, or a placeholder if it is redacted."""
     if not entry.sentence_facts:
         return str(_("（这句话已依法遮盖）"))
     return format_message(_(entry.sentence), json.loads(entry.sentence_facts), language())
 
 
 def title(notice: Notice) -> str:
-    """What a notice is called: its kind, of what, the how-many-eth."""
+    """Return a notice's translated title: its kind, sequence number and year or owner code."""
     name = str(_(KINDS[notice.kind].name))
     if notice.number > 1:
         name = str(_("%(kind)s（第%(n)d次）", kind=name, n=notice.number))
@@ -47,21 +47,24 @@ def title(notice: Notice) -> str:
 
 
 OF_A_YEAR = ("C1", "D1", "D2", "D3")
-"""Notices about a whole cycle."""
+"""Notice kinds that concern an entire cycle."""
 
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """Where a notice stands: ``open``, ``held``, ``waiting``, ``running``, ``none`` (nothing waits for it)."""
+    """A notice's status for display.
+
+    `word` is `running`, `held` (by an objection), `waiting` (for release), `open` (released) or `none` (no period).
+    """
 
     word: str
     gate_at: datetime | None
     unposted: bool
-    """The first working day is over and nobody reported the sheet hung."""
+    """Whether the first working day has passed without a posting report."""
 
 
 def state(notice: Notice, subjects: Sequence[InNotice], reported: bool, now: datetime) -> State:
-    """Where a notice stands now."""
+    """Return a notice's display status at `now`. `reported` is whether it has a posting report."""
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
     )
@@ -80,7 +83,7 @@ def state(notice: Notice, subjects: Sequence[InNotice], reported: bool, now: dat
 
 
 def content(kind: str, facts: Mapping[str, Any]) -> Block:
-    """A disclosure's facts for reading; of a rule pack the table is shown instead (`pack_shown`)."""
+    """Format a log entry's facts for display, without the notice period and the cycle rules (see `pack_shown`)."""
     without = facts_view.PERIOD if kind.startswith("notice.") else frozenset[str]()
     return facts_view.block(
         facts_view.with_titles(facts), without=without | {"pack"}, at=Where(kind), short=True
@@ -88,15 +91,15 @@ def content(kind: str, facts: Mapping[str, Any]) -> Block:
 
 
 class PackShown(NamedTuple):
-    """C1: the rules group by group, each with its source; none that came later than the notice."""
+    """The cycle rules in a C1 notice, grouped and with sources. Rules introduced after the notice are omitted."""
 
     parts: Sequence[pack_table.PackPart]
     before: Cycle | None
-    """The community's last cycle, with which it is compared."""
+    """The community's previous cycle, for comparison."""
 
 
 def pack_shown(facts: Mapping[str, Any]) -> PackShown | None:
-    """The rule pack a disclosure holds."""
+    """Return the cycle rules in an entry's facts, formatted for display, or None if there are none."""
     pack = facts.get("pack")
     if not pack:
         return None
@@ -107,10 +110,10 @@ def pack_shown(facts: Mapping[str, Any]) -> PackShown | None:
 
 
 def kind_name(kind: str) -> str:
-    """What sort of disclosure an entry is."""
+    """Return the translated name of a log entry kind."""
     return str(_(disclosure_kinds[kind].name))
 
 
 def kind_says(kind: str) -> str:
-    """When such a disclosure is made and what it holds."""
+    """Return the translated description of when entries of this kind are published and what they contain."""
     return str(_(disclosure_kinds[kind].says))

@@ -1,4 +1,4 @@
-"""Objections (异议) by whoever makes them: filed, entered for somebody, withdrawn, accepted, appealed."""
+"""The objector's actions on an objection (异议): file, enter on someone's behalf, withdraw, accept and appeal."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import may, permit
 from micro_projects.web.formatting import ZONE
 
-SHIELDED = "不公开"  # how a shielded objector is named in public, in the record's own language
+SHIELDED = "不公开"  # a confidential objector's public name; stored in Chinese
 RECEIVED = N_("收到对公示%(notice)s的异议%(code)s，针对%(about)s，最迟%(due)s受理；办结之前这一项暂缓。")
 RECEIVED_PROCEDURE = N_(
     "收到对公示%(notice)s的异议%(code)s，针对办理程序，最迟%(due)s受理；办结之前公示里的各项都暂缓。"
@@ -42,17 +42,21 @@ APPEALED = {
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """What somebody objects: against `subject`, or against the procedure (None)."""
+    """The content of a new objection. `subject` is None for an objection to the procedure."""
 
     subject: Subject | None
     text: str
     shielded: bool = False
     affected: str = ""
-    """How somebody not on the roll is affected."""
+    """How an objector who is not on the roll is affected."""
 
 
 def file_objection(by: Actor, notice: Notice, said: Said, now: datetime) -> Objection:
-    """Object on the web, while the notice runs."""
+    """File an objection online and return it.
+
+    Raises `Refused` if the notice is not running, the daily limit is reached, the person has no standing, or they
+    already have the same objection open.
+    """
     permit(by, "objection.file", notice.place_id, notice.path)
     _require_period(notice, now)
     today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
@@ -62,7 +66,7 @@ def file_objection(by: Actor, notice: Notice, said: Said, now: datetime) -> Obje
 
 
 def standing_of(by: Actor, notice: Notice, affected: str = "") -> str:
-    """By what right somebody objects; empty while they have not said how it affects them."""
+    """Return the actor's standing to object (`roll`, `supplier` or `affected`), or an empty string if none."""
     supplier = notice.kind in rules.OF_SUPPLIERS and "contractor" in by.roles
     return rules.standing(by.roll_entry(notice.place_id) is not None, supplier, affected)
 
@@ -78,10 +82,11 @@ def enter_objection(
     *,
     person_id: int | None = None,
 ) -> Objection:
-    """A worker enters what somebody says at the counter, or wrote in a letter put in the box on `box_on`.
+    """Record and return an objection made at the service counter, or by a letter put in the box on `box_on`.
 
-    A letter put in the box in time counts whenever it is found, and holds again until decided, unless
-    everything it bears on has gone on by then. One against what was merged since is against the joint proposal.
+    A letter that arrived in time counts whenever it is found and holds its subject again, unless everything it
+    concerns has already moved on (`Refused`). If the subject has since been merged, it applies to the merged
+    proposal.
     """
     permit(by, "objection.enter", notice.place_id, notice.path)
     require(notice.ends_at is not None, rules.NO_PERIOD)
@@ -110,15 +115,16 @@ def enter_objection(
 
 
 def _moved_on(notice: Notice, about: Subject | None) -> bool:
-    if notice.kind == "D1" and not notices.subjects(notice.id):  # nobody screened in: only the cycle goes on
+    # no eligible proposals: only the cycle can move on
+    if notice.kind == "D1" and not notices.subjects(notice.id):
         return cycles.by_id(notice.cycle_id).state == "ended"
-    if notice.kind == "E7":  # a project's stand side by side: only its own correction is in its place
+    if notice.kind == "E7":  # suspensions are independent: only its own correction replaces one
         notice = corrections.corrected_by(notice, queries.owner_row(notice).id) or notice
     return queries.moved_on(notice.id, about.id if about else None)
 
 
 def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
-    """The objector takes it back before it is decided; it holds nothing any more."""
+    """Withdraw an undecided objection for the objector, lifting its hold and notifying those involved."""
     notice = queries.notice_of(objection)
     behalf = _by_objector(by, "objection.withdraw", objection, notice)
     journal.apply_transition(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
@@ -130,7 +136,7 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def accept(by: Actor, objection: Objection, now: datetime) -> None:
-    """The objector lets a rejection stand before the appeal's time has run."""
+    """Record that the objector accepts a rejection, closing the objection before the appeal period ends."""
     notice = queries.notice_of(objection)
     behalf = _by_objector(by, "objection.accept", objection, notice)
     journal.apply_transition(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
@@ -139,7 +145,10 @@ def accept(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
-    """The objector goes on to the sub-district, then to the district; it holds on meanwhile."""
+    """Appeal a rejected objection to the next level: the sub-district, then the district. Its hold continues.
+
+    Raises `Refused` if the appeal period is over or the actor is not the objector or a worker assisting them.
+    """
     notice = queries.notice_of(objection)
     behalf = _by_objector(by, "objection.appeal", objection, notice)
     in_time = objection.due_at is not None and now < objection.due_at
@@ -166,12 +175,15 @@ def _require_period(notice: Notice, now: datetime) -> None:
 
 
 def _owed(notice: Notice, received: datetime, now: datetime) -> bool:
-    """Whether it came after an end that an outage is about to move: nobody would write to whoever was sent away."""
+    """Return whether a letter arrived after the notice's end while an extension of that end is still pending."""
     return notice.ends_at is not None and notice.ends_at <= received and gains_days(notice, now)
 
 
 def _by_objector(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:
-    """The objector themself, or a worker for somebody who came in person; then whom it is for."""
+    """Require the actor to be the objector, or a worker acting for an offline objector.
+
+    Return the objector's id in the second case and None in the first.
+    """
     permit(by, act, notice.place_id, notice.path)
     if by.id == objection.person_id:
         return None

@@ -1,4 +1,4 @@
-"""What objections to one notice bear on, and who took part in that: asked once, however many they are."""
+"""Queries on which subjects objections concern and who has a conflict of interest, batched per notice."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _UNDECIDED = Objection.state.in_(("received", "acknowledged"))
 
 
 def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
-    """Each one's subject; all of the notice's when one is against the procedure."""
+    """Return the subjects of these objections to one notice; all its subjects if any is against the procedure."""
     named = [one.subject_id for one in objections]
     return db.session.scalars(*_select_subjects(objections[0].notice_id, named, whole=None in named)).all()
 
@@ -46,7 +46,7 @@ def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool
 
 
 def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int]:
-    """Those of `people` who ever acted on what one of them bears on, or decided one at an earlier level."""
+    """Return those of `people` who acted on these objections' subjects or decided one at an earlier level."""
     ids, named = [one.id for one in objections], [one.subject_id for one in objections]
     asked = _select_took_part(objections[0].notice_id, ids, named, list(people), whole=None in named)
     return {p for p in db.session.scalars(*asked) if p is not None}
@@ -73,7 +73,11 @@ def _select_took_part(
 
 
 def has_part(person_id: int) -> ColumnElement[bool]:
-    """Of an `Objection` in a statement: somebody has an interest in what it bears on, or handles it and acted on it."""
+    """Return the SQL condition that a person has a conflict of interest in an `Objection`.
+
+    This means an interest in its subject or, unless a panel has it, being the handler and having acted on the
+    subject.
+    """
     of, whole = NoticeSubject.subject_id, Objection.subject_id.is_(None)
     interests = [
         disclosure_hooks.select_has_interest(kind, person_id, of)
@@ -93,13 +97,13 @@ def has_part(person_id: int) -> ColumnElement[bool]:
 
 
 def handlers() -> list[int]:
-    """Everybody who has an objection to decide."""
+    """Return the ids of everyone assigned an undecided objection."""
     query = select(Objection.handler_id).where(_UNDECIDED).distinct()
     return [one for one in db.session.scalars(query) if one is not None]
 
 
 def set_aside(person_id: int) -> Sequence[Objection]:
-    """The objections that somebody handles and has come to have a part in."""
+    """Return the undecided objections assigned to a person in which they now have a conflict of interest."""
     return db.session.scalars(*_set_aside(person_id)).all()
 
 
@@ -109,7 +113,7 @@ def _set_aside(person_id: Any) -> Select[Objection]:
 
 
 def _acted_on(person_id: int) -> Select[int, int]:
-    """Notice and subject, of the notices whose objections somebody handles: read once, however many those are."""
+    """Return a query for the (notice, subject) pairs a person acted on, in notices whose objections they handle."""
     held = get_alias(Objection, "held")
     notices = select(held.notice_id).where(held.handler_id == person_id, held.state.in_(OPEN))
     acted = exists().where(
@@ -124,9 +128,10 @@ def _acted_on(person_id: int) -> Select[int, int]:
 
 
 def overtaken(notice: Notice, at: datetime) -> bool:
-    """Whether, before an instant, what a notice tells was past changing: its gate has done it, a round is void.
+    """Return whether, by `at`, upholding an objection to the notice could no longer change anything.
 
-    A D1 with nobody screened in holds nothing that an objection could change.
+    That is so once an `AT_ONCE` notice is released, once a D3's round is voided, and for a D1 with no eligible
+    proposals.
     """
     of_notice = NoticeSubject.notice_id == notice.id
     if notice.kind == "D1":
@@ -144,20 +149,23 @@ def overtaken(notice: Notice, at: datetime) -> bool:
 
 
 def let_go() -> ColumnElement[datetime | None]:
-    """Of a `NoticeSubject` with its `Notice`: when its gate opened, or that of a later notice in its place."""
+    """Return a SQL expression for when a `NoticeSubject` was released, by its `Notice` or by a replacement."""
     later, of = get_alias(Notice, "later"), get_alias(NoticeSubject, "of_later")
     instead = (
         select(func.min(of.released_at))
         .join(later, later.id == of.notice_id)
         .where(of.subject_id == NoticeSubject.subject_id, later.kind == Notice.kind, later.id > Notice.id)
-        .where(~gate_to_come())  # a second suspension's is not in its place
+        .where(~gate_to_come())  # a second suspension does not replace the first
         .correlate(Notice, NoticeSubject)
     )
     return func.coalesce(NoticeSubject.released_at, instead.scalar_subquery())
 
 
 def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
-    """That a `JournalEntry` is what an upheld objection led to; but who corrected a notice is that notice's author."""
+    """Return the SQL condition that a `JournalEntry` is only a consequence of upholding an objection.
+
+    Posting this notice as a correction does not count: whoever corrected it is its author.
+    """
     upheld = get_alias(JournalEntry, "upheld")
     posted = select(Notice.posted_at).where(Notice.id == notice_id).correlate(NoticeSubject).scalar_subquery()
     return (

@@ -1,4 +1,4 @@
-"""Which notice already says right what an objection of fact was upheld about: nothing is corrected twice."""
+"""Find existing corrections of a notice, so that an upheld factual objection is not corrected twice."""
 
 from __future__ import annotations
 
@@ -14,15 +14,16 @@ from micro_projects.extensions import db
 
 
 def corrected_by(notice: Notice, subject_id: int) -> Notice | None:
-    """The newest notice that corrects `notice` for a subject, itself or through others; None when none does yet."""
+    """Return the newest notice that directly or indirectly corrects `notice` for a subject, or None."""
     return corrected_each(notice, [subject_id]).get(subject_id)
 
 
 def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Notice]:
-    """The same for those of several subjects that have one: one statement, two where a later log has some.
+    """Return the newest correction of `notice` by subject id, omitting subjects that have none.
 
-    No entry points into another log: there a correction is known by the instant at which its objection was upheld.
-    That one may be against a notice which `notice` corrects, so the earlier ones are read too.
+    This takes one query, or two if several logs are involved. Entries cannot reference another log, so there a
+    correction is matched by the time its objection was upheld. That objection may be against an earlier notice in
+    the chain, so those are read too.
     """
     query = (
         select(NoticeSubject.subject_id, Notice, LogEntry.supersedes)
@@ -61,7 +62,7 @@ def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
 def said_before(
     objection: Objection, notice: Notice, subject_id: int, together: Sequence[Objection] = ()
 ) -> bool:
-    """Whether another objection of fact to the same notice was upheld with the same answer before, not `together`."""
+    """Return whether a factual objection to the notice, outside `together`, was already upheld with the same reply."""
     answers = select(Objection.answer).where(
         Objection.notice_id == notice.id,
         upheld(subject_id),

@@ -1,4 +1,4 @@
-"""Objections (异议) by whoever holds them: acknowledged, decided or voted on, escalated and lapsed by the clock."""
+"""The handler's actions on an objection (acknowledge, decide, vote) and the scheduler's (escalate, lapse)."""
 
 from __future__ import annotations
 
@@ -63,17 +63,20 @@ Abouts = Mapping[int | None, handling.About]
 
 
 def acknowledge(by: Actor, objection: Objection, now: datetime) -> None:
-    """Take it up, within three working days; the time to decide begins."""
+    """Acknowledge an objection as its handler, starting the deadline for the decision."""
     acknowledge_together(by, [objection], now)
 
 
 def decide(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
-    """Uphold or reject it, with the whole answer in public: one officer who took no part."""
+    """Uphold or reject an objection as its impartial handler, publishing the reply in full."""
     decide_together(by, [objection], outcome, answer, now)
 
 
 def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) -> None:
-    """Take up several at once; each keeps its own record and its own time."""
+    """Acknowledge several objections, each with its own log entry and decision deadline.
+
+    Raises `Refused` unless the actor handles them all and has no conflict of interest.
+    """
     require(chosen, rules.NONE_CHOSEN)
     for _, same in groupby(chosen, lambda one: one.notice_id):
         some = list(same)
@@ -93,7 +96,11 @@ def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) 
 
 
 def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer: str, now: datetime) -> None:
-    """One answer to several objections to one notice: each its own decision and letter, what follows only once."""
+    """Decide several objections to one notice with one reply.
+
+    Each gets its own decision and notification, but the consequences are applied once. Raises `Refused` unless the
+    actor handles them all and has no conflict of interest.
+    """
     require(chosen, rules.NONE_CHOSEN)
     notice = queries.notice_of(chosen[0])
     require(all(one.notice_id == notice.id for one in chosen), rules.NONE_CHOSEN)
@@ -104,7 +111,7 @@ def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer
 
 
 def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
-    """A panel member votes; what two of three agree on is decided, three opinions draw a fresh panel."""
+    """Record a panel member's vote on an objection. A majority decides it; a full split draws a new panel."""
     notice = queries.notice_of(objection)
     permit(by, "objection.vote", notice.place_id, notice.path)
     about = _require_holds(by, [objection], notice, "uphold")
@@ -125,7 +132,7 @@ def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: dateti
 
 
 def reveal(by: Actor, objection: Objection, now: datetime) -> tuple[str, str]:
-    """Tell its handler who made a shielded objection: (name, phone). Journalled."""
+    """Return a confidential objector's (name, phone) to the handler and record that in the audit trail."""
     notice = queries.notice_of(objection)
     permit(by, "objection.reveal", notice.place_id, notice.path)
     _require_holds(by, [objection], notice, "withdraw")
@@ -137,13 +144,13 @@ def reveal(by: Actor, objection: Objection, now: datetime) -> tuple[str, str]:
 
 
 def escalate(by: Actor, objection: Objection, now: datetime) -> None:
-    """The clock: neither taken up nor decided in time, it goes to the next office, disclosed."""
+    """Pass an overdue objection to the next authority and publish the delay. Called by the scheduler."""
     notice = queries.notice_of(objection)
     permit(by, "objection.escalate", notice.place_id, notice.path)
     late = objection.state in ("received", "acknowledged") and objection.due_at is not None
     require(late and objection.due_at is not None and objection.due_at <= now, rules.NOT_DUE)
     office, handler, due = objection.office, objection.handler_id, objection.due_at
-    held = handler is not None or office == "panel"  # else nobody could be found before
+    held = handler is not None or office == "panel"  # otherwise no handler could be found earlier
     found = handling.find(objection, notice, now, office if held else "", {handler} if handler else set())
     msgid = OVERDUE[office]
     if not found.handler and not found.members:
@@ -165,7 +172,10 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
-    """The clock: its handler has left, or has a part. Another of the office has it, else the next; nobody was late."""
+    """Reassign an objection whose handler has left or has a conflict of interest. Called by the scheduler.
+
+    It goes to a colleague, or else to the next authority, and is not recorded as overdue.
+    """
     notice, handler = queries.notice_of(objection), objection.handler_id
     permit(by, "objection.escalate", notice.place_id, notice.path)
     waits = objection.state in ("received", "acknowledged") and handler is not None
@@ -187,7 +197,10 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def lapse(by: Actor, objection: Objection, now: datetime) -> None:
-    """The clock: nobody appealed in time; the rejection stands and holds no more. Lost days are made up first."""
+    """Close a rejected objection whose appeal period has expired. Called by the scheduler.
+
+    If days were lost to an outage or new holidays, extend the appeal period instead.
+    """
     notice = queries.notice_of(objection)
     permit(by, "objection.lapse", notice.place_id, notice.path)
     due = objection.due_at
@@ -215,7 +228,7 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
 
 
 def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
-    """Whether somebody is who decides it now: its handler or a member of its panel, still in office."""
+    """Return whether the actor is the objection's handler or on its panel, and still has the required role."""
     if not by.holds(frozenset({rules.ROLES[objection.office]}), notice.path):
         return False
     if objection.office == "panel":
@@ -224,7 +237,10 @@ def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
 
 
 def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: str) -> Abouts:
-    """Refuse unless `by` decides each now, it can take `act`, and they took no part since they were found."""
+    """Return the objections' subjects and interested people, after checking that `by` may apply `act` to each.
+
+    Raises `Refused` if they are not the handler, the state is wrong or they have a conflict of interest.
+    """
     require(all(holds(by, one, notice) for one in chosen), rules.NOT_HANDLER)
     require(all(rules.MACHINE.can(one.state, act) for one in chosen), WRONG_STATE)
     about = handling.about_each(chosen, notice)
@@ -233,10 +249,11 @@ def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: 
 
 
 def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
-    """Whether somebody made one of them, or has an interest or took part in what it bears on."""
+    """Return whether the actor filed one of the objections, or has an interest in or acted on its subject."""
     home = with_households([by.id])
     interested = any(by.id == one.person_id or home & about[one.subject_id].with_part for one in chosen)
-    alone = [one for one in chosen if one.office != "panel"]  # having acted on it keeps nobody off a panel
+    # having acted on the subject does not bar a panel member
+    alone = [one for one in chosen if one.office != "panel"]
     return bool(interested or (alone and bearing.took_part(alone, [by.id])))
 
 
@@ -272,7 +289,7 @@ def _close(
 def _record(
     by: Actor, alike: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
 ) -> None:
-    """Of objections at one level: the decision, the step, and until when a rejection can be appealed."""
+    """Store the decision on objections at the same level, with the state transition and any appeal deadline."""
     level, rejected = alike[0].level, outcome == rules.REJECTED
     act = "uphold" if not rejected else "reject_finally" if level == rules.LAST_LEVEL else "reject"
     due = places.due_after(now, handling.pack_of(notice).appeal_days) if act == "reject" else None
@@ -284,7 +301,7 @@ def _record(
 
 
 def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) -> None:
-    """The answer in the log, to the objector, and to everybody with a part."""
+    """Publish the reply to an objection and notify the objector and the interested people."""
     final, rejected = one.state == "settled", one.outcome == rules.REJECTED
     msgid = FINAL if final else DECIDED[one.outcome or ""]
     handling.disclose_step(
@@ -298,13 +315,13 @@ def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) 
 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:
-    """What follows, once for each thing they bear on. What was corrected already is not corrected again."""
+    """Apply the consequences of upheld objections once per subject, skipping corrections already made."""
     if bearing.overtaken(notice, now):
         return
     by_kind: dict[str, list[int]] = {}
     for subject in bearing.subjects(upheld):
         by_kind.setdefault(subject.kind, []).append(subject.id)
-    if outcome == "fact" and rules.WHOLE in by_kind:  # its correction speaks of all the others
+    if outcome == "fact" and rules.WHOLE in by_kind:  # the round's correction covers all its proposals
         by_kind = {rules.WHOLE: by_kind[rules.WHOLE]}
     for kind, ids in by_kind.items():
         corrected = corrections.corrected_each(notice, ids) if outcome == "fact" else {}
@@ -330,7 +347,7 @@ def _set(objections: Sequence[Objection], **values: Any) -> None:
 
 @contextmanager
 def _told_together(objections: Sequence[Objection], about: Abouts) -> Iterator[None]:
-    """The entries and letters of several are written at the end, by a few statements."""
+    """Batch the log entries and notifications written in the block if there are several objections."""
     if not objections[1:]:
         yield
         return

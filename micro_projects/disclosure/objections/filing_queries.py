@@ -1,4 +1,4 @@
-"""What is asked when an objection is filed: its number, its subject, what its author filed before."""
+"""Queries used when an objection is filed: its number, its subject and the objector's earlier objections."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.kernel.subject import Subject
 
 
 def next_number(notice_id: int) -> int:
-    """The how-many-eth objection to a notice the next one is, from 1."""
+    """Return the sequence number for the next objection to a notice, starting at 1."""
     return (db.session.scalar(*_select_next_number(notice_id)) or 0) + 1
 
 
@@ -28,7 +28,7 @@ def _select_next_number(notice_id: int) -> Select[int]:
 
 
 def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Objection | None:
-    """The person's open objection to the same thing, if there is one."""
+    """Return the person's open objection to this subject of the notice (None: the procedure), or None."""
     query = select(Objection).where(
         Objection.notice_id == notice_id, Objection.person_id == person_id, Objection.state.in_(OPEN)
     )
@@ -37,7 +37,7 @@ def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Ob
 
 
 def in_notice(notice_id: int, subject_id: int) -> Subject | None:
-    """The subject, if the notice speaks of it."""
+    """Return the subject with this id if the notice lists it, otherwise None."""
     row = db.session.execute(*_select_in_notice(notice_id, subject_id)).first()
     return Subject(row[0], row[1]) if row else None
 
@@ -52,7 +52,7 @@ def _select_in_notice(notice_id: int, subject_id: int) -> Select[str, int]:
 
 
 def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
-    """The subject of that code, if the notice speaks of it."""
+    """Return the subject with this code if the notice lists it, otherwise None."""
     query = (
         select(SubjectRow.kind, SubjectRow.id)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
@@ -63,7 +63,7 @@ def by_code_in_notice(notice_id: int, code: str) -> Subject | None:
 
 
 def filed_since(notice_id: int, person_id: int, since: datetime) -> int:
-    """How many objections somebody made on the web to a notice since an instant."""
+    """Count the objections to a notice that a person has filed online since `since`."""
     return db.session.scalar(*_select_filed_since(notice_id, person_id, since)) or 0
 
 

@@ -1,4 +1,4 @@
-"""Who holds an objection: an officer without part, else a panel drawn by lot; and how each step is disclosed."""
+"""Assign objections to an impartial officer or a randomly drawn panel, and publish each step."""
 
 from __future__ import annotations
 
@@ -35,38 +35,38 @@ from micro_projects.web.i18n.messages import build_message
 
 NUMBER = N_("%(on)s当天（停售则为其后第一期）中国福利彩票3D开奖号码，按开奖次序的三位数字")
 DRAW_HOUR = 22
-"""The draw is published before ten in the evening."""
+"""The local hour by which the lottery number is published."""
 
 
 def pack_of(notice: Notice) -> Pack:
-    """The rule pack whose deadlines hold."""
+    """Return the cycle rules that set the deadlines for a notice's objections."""
     return cycles.by_id(notice.cycle_id).pack
 
 
 def barred(objection: Objection, people: Sequence[int]) -> set[int]:
-    """Those of `people` who may not decide it: they took part, have an interest, or made it."""
+    """Return the ids barred from deciding an objection: interested people, and those of `people` who took part."""
     return interested(objection) | queries.took_part(objection, people)
 
 
 def interested(objection: Objection) -> set[int]:
-    """The objector, and everybody with an interest in what it bears on, with their households."""
+    """Return the ids of the objector and of everyone with an interest in the subject, including their households."""
     return {objection.person_id} | with_households(with_part(objection))
 
 
 def with_part(objection: Objection) -> set[int]:
-    """Everybody with a part in what it bears on: authors, contractors, kin."""
+    """Return the ids of people with an interest in an objection's subjects: authors, contractors and relatives."""
     return parts.in_any(Subject(one.kind, one.id) for one in queries.against(objection))
 
 
 class About(NamedTuple):
-    """What an objection is filed under, and everybody with a part in what it bears on."""
+    """The subject an objection is filed under, and the ids of the people with an interest in it."""
 
     row: SubjectRow
     with_part: set[int]
 
 
 def about_each(objections: Sequence[Objection], notice: Notice) -> dict[int | None, About]:
-    """For objections to one notice, by their `subject_id`."""
+    """Return the subject row and interested people for objections to one notice, keyed by `subject_id`."""
     rows = bearing.subjects(objections)
     people = parts.of(Subject(one.kind, one.id) for one in rows)
     found: dict[int | None, About] = {one.id: About(one, people.get(one.id, set())) for one in rows}
@@ -84,19 +84,22 @@ def assign(
     after: str = "",
     without: AbstractSet[int] = frozenset(),
 ) -> None:
-    """Find who decides it (`find`), and set the deadline."""
+    """Choose a handler or panel for an objection (see `find`) and assign it with a deadline."""
     hand_to(by, objection, notice, find(objection, notice, now, after, without), now)
 
 
 class Found(NamedTuple):
-    """Who is to decide: an office's person, else a panel out of some members, else nobody."""
+    """Who should decide an objection: an (authority, person id), or else the candidates for a panel, or nobody."""
 
     handler: tuple[str, int] | None
     members: Sequence[int] = ()
 
 
 def left_behind(now: datetime, *only: ColumnElement[bool]) -> Sequence[Objection]:
-    """Objections whose handler is out of the office that holds them, in their notice's place and above it."""
+    """Return the undecided objections whose handler no longer has the role for the notice's area.
+
+    `only` adds SQL conditions.
+    """
     in_office = exists().where(
         RoleHolding.person_id == Objection.handler_id,
         RoleHolding.role == Objection.office,
@@ -113,10 +116,10 @@ def left_behind(now: datetime, *only: ColumnElement[bool]) -> Sequence[Objection
 
 
 def find(objection: Objection, notice: Notice, now: datetime, after: str, without: AbstractSet[int]) -> Found:
-    """Who can decide it, at its level.
+    """Choose an impartial handler for an objection at its level, or else the council members to draw a panel from.
 
-    `after` is the office it is taken from because its time ran out, `without` the person: overdue at the
-    sub-district it goes to the district, overdue there to a panel, overdue with a panel to a fresh one.
+    `after` is the authority that missed its deadline and `without` excludes people. An overdue objection goes from
+    the sub-district to the district, then to a panel, then to a new panel.
     """
     officers, districts = queries.holders(notice.path, now)
     level = rules.LAST_LEVEL if after else objection.level
@@ -124,7 +127,7 @@ def find(objection: Objection, notice: Notice, now: datetime, after: str, withou
         districts = []
     out = barred(objection, [*officers, *districts]) | without
     like = queries.handler_of_like(objection) if level == 0 else None
-    if like in officers:  # what belongs together is answered by one
+    if like in officers:  # related objections go to the same handler
         officers = [like, *officers]
     chosen = rules.chosen_handler(level, officers, districts, out)
     if chosen or not disclosure_hooks.list_council_members.is_implemented():
@@ -135,7 +138,7 @@ def find(objection: Objection, notice: Notice, now: datetime, after: str, withou
 
 
 def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: datetime) -> None:
-    """Give it to who was found, with a deadline; when that is nobody, the district holds it, publicly."""
+    """Assign an objection to `found` and set its deadline. If nobody was found, the district is responsible."""
     objection.due_at = _due(objection, notice, now)
     if found.members:
         _prepare_panel(by, objection, notice, found.members, now)
@@ -157,7 +160,7 @@ def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
 def _prepare_panel(
     by: Actor, objection: Objection, notice: Notice, drawn_from: Sequence[int], now: datetime
 ) -> None:
-    """Draw three members by public lot."""
+    """Prepare the public random draw of an objection's panel, using the next day's lottery number."""
     objection.handler_id = None
     draw_at = now.astimezone(ZONE).replace(hour=DRAW_HOUR, minute=0, second=0, microsecond=0)
     draw_at += timedelta(days=1)
@@ -168,10 +171,10 @@ def _prepare_panel(
 
 
 def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
-    """The lot is drawn: its first three are the panel."""
+    """Appoint the first three members of a completed draw as the objection's panel and notify them."""
     objection = queries.of_lot(lot.id)
     if objection is None or objection.state not in ("received", "acknowledged"):
-        return  # withdrawn, or another panel was drawn meanwhile
+        return  # withdrawn, or superseded by another draw
     seated = member_ids[: rules.PANEL]
     db.session.add_all(
         ObjectionVote(lot_id=lot.id, person_id=person, objection_id=objection.id) for person in seated
@@ -184,7 +187,7 @@ def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) ->
 
 
 def subject_row(objection: Objection, notice: Notice) -> SubjectRow:
-    """What it is filed under: its subject, or the notice's owner when against the procedure."""
+    """Return an objection's subject, or the notice's owner if it is against the procedure."""
     if objection.subject_id is None:
         return queries.owner_row(notice)
     return db.session.get_one(SubjectRow, objection.subject_id)
@@ -201,9 +204,9 @@ def disclose_step(
     row: SubjectRow | None = None,
     **told: Any,
 ) -> LogEntry:
-    """Put one step of an objection in the log: codes and dates, no names; an answer in full as its own part.
+    """Publish one step of an objection to the log, with codes and dates but no names, and return the entry.
 
-    `row`: what it is filed under, where that was read already.
+    An `answer` is stored in full as a separate part. Pass `row` if the subject is already loaded.
     """
     row = row or subject_row(objection, notice)
     known = {"about": row.code, "code": objection.code, "notice": notice.code, **told}

@@ -1,4 +1,4 @@
-"""What holds a subject back now: which objection, with whom, until when, and what happens then."""
+"""Find and describe the open objections that are holding back a subject."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 class Held(NamedTuple):
-    """The notices that speak of a subject, oldest first, and the open objections that hold it."""
+    """A subject's notices, oldest first, and the open objections that hold it."""
 
     notices: Sequence[Notice]
     objections: Sequence[Objection]
 
 
 def of_subject(subject_id: int) -> Held:
-    """Both in one statement."""
+    """Return a subject's notices and the open objections that hold it, in one query."""
     notices: dict[int, Notice] = {}
     objections: list[Objection] = []
     for notice, objection in db.session.execute(*_of_subject(subject_id)):
@@ -48,7 +48,7 @@ def _of_subject(subject_id: int) -> Executable:
 
 
 def select_at(subject_id: object, kind: object, then: object) -> Select[Objection]:
-    """Those to notices of a kind that held a subject at an instant, settled since or not."""
+    """Return a query for the objections to `kind` notices that were holding a subject at the time `then`."""
     return (
         select(Objection)
         .select_from(Objection)
@@ -65,14 +65,14 @@ def select_at(subject_id: object, kind: object, then: object) -> Select[Objectio
 
 
 def who(objection: Objection) -> Sentence:
-    """Who must do what until when before it lets go."""
+    """Return a message saying who must act next on an open objection, and by when."""
     office = build_message(objection_rules.OFFICES[objection.office])
     facts = {"due": objection.due_at} | ({} if objection.state == "rejected" else {"office": office})
     return build_message(objection_rules.WAITS_FOR[objection.state], **facts)
 
 
 def shown(objections: Sequence[Objection]) -> Markup:
-    """The words, for any subject's page; empty when nothing holds it."""
+    """Render the list of objections holding a subject, for its page. Return empty markup if there are none."""
     if not objections:
         return Markup()
     page = render_template("disclosure/objections/held.html", objections=objections, words=objection_rules)

@@ -1,4 +1,4 @@
-"""Several objections on one page: a place's public list, what a handler answers together, a slip for the objector."""
+"""Pages for an area's public list of objections, handling several at once, and the objector's receipt."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/objections")
 @allow("objection.read")
 def objections_of_place(place: str) -> Any:
-    """Every objection of a place: code, what it is against, state, dates, outcome; and how many of each."""
+    """Show an area's paginated list of objections, with a count per state."""
     found = places.place(place)
     rows = queries.listed(found.path, paging.after_id(), paging.SIZE + 1)
     return render_template(
@@ -47,14 +47,14 @@ def objections_of_place(place: str) -> Any:
 @bp.get("/objections/<code>/together")
 @allow("objection.decide")
 def together(code: str) -> Any:
-    """All that somebody handles of one notice, to be answered together or apart."""
+    """Show the handler's undecided objections to one notice, to be handled together or separately."""
     return _page(code, Decide())
 
 
 @bp.post("/objections/<code>/together/acknowledge")
 @allow("objection.acknowledge")
 def acknowledge_together(code: str) -> Any:
-    """Take up the chosen ones."""
+    """Acknowledge the selected objections."""
     return _do(
         code,
         Decide(formdata=None),
@@ -66,7 +66,7 @@ def acknowledge_together(code: str) -> Any:
 @bp.post("/objections/<code>/together")
 @allow("objection.decide")
 def decide_together(code: str) -> Any:
-    """Answer the chosen ones with one answer, shown first."""
+    """Decide the selected objections with one reply, after a preview of what will be published."""
     form = Decide()
     form.outcome.choices = outcomes(queries.find(code).notice.kind)
     if not form.validate():
@@ -88,7 +88,7 @@ def _do(
 ) -> Any:
     ticked = set(request.form.getlist("chosen"))
     waiting = {b.objection.code for b in queries.beside(queries.find(code).objection)}
-    if ticked and not ticked & waiting:  # sent twice: all are answered, which their page says
+    if ticked and not ticked & waiting:  # a double submission: all are already decided
         return redirect(url_for("notices.objection", code=code), 303)
 
     def together(at: datetime) -> None:
@@ -126,7 +126,7 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
 @bp.get("/objections/<code>/slip")
 @allow("objection.withdraw")
 def slip(code: str) -> Any:
-    """A slip that says it was received: for the objector to keep, also for somebody without an account."""
+    """Show a printable receipt for an objection to the objector, or to a worker assisting them."""
     case = queries.find(code)
     by, one = get_actor(), case.objection
     helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)

@@ -1,4 +1,4 @@
-"""Objections: who says what against which notice, who decides, and how."""
+"""Tables and triggers for objections, appeals, decisions and panel votes."""
 
 from datetime import datetime
 
@@ -15,18 +15,21 @@ _OPEN = ", ".join(f"'{state}'" for state in OPEN)
 
 
 class Objection(HasState, Base):
-    """One objection (异议). Without a subject it is against the procedure and holds everything in the notice."""
+    """An objection (异议). One without a subject is against the procedure and holds every subject of the notice."""
 
     __tablename__ = "objection"
 
     @classmethod
     def concerns(cls, subject_id: object) -> ColumnElement[bool]:
-        """It is against this subject, or against the procedure and so against each."""
+        """Return the SQL condition that an objection is against this subject or against the procedure."""
         return or_(cls.subject_id.is_(None), cls.subject_id == subject_id)
 
     @classmethod
     def holds(cls, subject_id: object) -> ColumnElement[bool]:
-        """Not decided yet, and it concerns this subject: whose gate stays closed (暂缓). The triggers say the same."""
+        """Return the SQL condition that an open objection holds (暂缓) this subject.
+
+        The triggers use the same rule.
+        """
         return and_(cls.state.in_(OPEN_STATES), cls.concerns(subject_id))
 
     __table_args__ = (
@@ -70,42 +73,42 @@ class Objection(HasState, Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """``FT-LH-2026-D1-O3``."""
+    """The notice's code and a sequence number, such as `FT-LH-2026-D1-O3`."""
     number: Mapped[int]
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"))
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    """The objector; somebody without an account is made known when a worker enters it."""
+    """The objector. For someone without an account, a person record is created when a worker enters the objection."""
     shielded: Mapped[bool]
-    """The identity is hidden from all but the handler."""
+    """Whether the objector's identity is hidden from everyone but the handler."""
     objector: Mapped[str]
-    """How the objector is named in public: 张**, or 不公开."""
+    """The objector's public name: 张**, or 不公开 if confidential."""
     standing: Mapped[str]
-    """By what right: ``roll``, ``affected``, ``supplier``."""
+    """The objector's standing: `roll`, `affected` or `supplier`."""
     affected: Mapped[str]
-    """How somebody not on the roll is affected, in their words; for the handler."""
+    """How an objector who is not on the roll says they are affected. Intended for the handler."""
     channel: Mapped[str]
-    """``web``, ``counter``, ``letter``."""
+    """How it was filed: `web`, `counter` or `letter`."""
     text: Mapped[str]
     received_at: Mapped[datetime]
-    """When it reached us: for a letter found later, the day it was put in the box."""
+    """When it was received. For a letter found later, the day it was put in the box."""
     entered_at: Mapped[datetime]
-    """When it was entered here; the deadlines count from it."""
+    """When it was entered in the system. Deadlines count from this."""
     level: Mapped[int]
-    """0 first, 1 sub-district, 2 district."""
+    """The appeal level: 0 first instance, 1 sub-district, 2 district."""
     office: Mapped[str]
-    """Who holds it now: ``officer``, ``district``, ``panel``."""
+    """The authority now responsible: `officer`, `district` or `panel`."""
     handler_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), index=True)
     panel_lot_id: Mapped[int | None] = mapped_column(ForeignKey("lot.id"), index=True)
     due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """When its present state must have ended: acknowledged, decided, or appealed against."""
+    """The deadline of the current step: acknowledgement, decision or appeal."""
     outcome: Mapped[str | None]
     answer: Mapped[str | None]
     decided_at: Mapped[datetime | None]
 
 
 class ObjectionAppeal(Base):
-    """Why the objector does not accept an answer; `level` is the one appealed to."""
+    """An objector's reasons for appealing. `level` is the level appealed to."""
 
     __tablename__ = "objection_appeal"
 
@@ -116,7 +119,7 @@ class ObjectionAppeal(Base):
 
 
 class ObjectionDecision(Base):
-    """What each level decided, with its answer in full."""
+    """The decision on an objection at one level, with the full reply."""
 
     __tablename__ = "objection_decision"
 
@@ -130,7 +133,7 @@ class ObjectionDecision(Base):
 
 
 class ObjectionVote(Base):
-    """A council member drawn to a panel, and what they voted once they did."""
+    """A council member's seat on an objection panel, and their vote once cast."""
 
     __tablename__ = "objection_vote"
 
@@ -160,7 +163,7 @@ add_check_trigger(
         "OR (NEW.subject_id IS NULL) <> (OLD.subject_id IS NULL) OR NEW.subject_id <> OLD.subject_id"
     ),
 )
-# Only what reached us while the notice ran is an objection; 24:00 of the last day is too late.
+# An objection must be received during the notice period; 24:00 on the last day is too late.
 add_check_trigger(
     "objection_in_time",
     "objection",
@@ -170,7 +173,7 @@ add_check_trigger(
         "AND NEW.received_at >= n.posted_at AND NEW.received_at < n.ends_at)"
     ),
 )
-# Invariant 2, held by the database too: no gate opens before its time or over an open objection.
+# Invariant 2, also enforced by the database: no hold is released early or despite an open objection.
 add_check_trigger(
     "notice_subject_held",
     "notice_subject",

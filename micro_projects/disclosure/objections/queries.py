@@ -1,4 +1,4 @@
-"""Reading objections: who holds them, who may not, what a page shows of them."""
+"""Queries on objections: handlers, panels, deadlines and page data."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from micro_projects.kernel.subject import Subject
 
 
 class Case(NamedTuple):
-    """An objection with its notice and what it is against (None: the procedure)."""
+    """An objection with its notice, area and subject (None for the procedure)."""
 
     objection: Objection
     notice: Notice
@@ -47,7 +47,7 @@ class Case(NamedTuple):
 
 
 def find(code: str) -> Case:
-    """The objection of that code; refused (404) when there is none."""
+    """Load the objection with this code, with its notice and subject. Raises `Refused` (404) if there is none."""
     query = (
         select(Objection, Notice, SubjectRow, Place)
         .join(Notice, Notice.id == Objection.notice_id)
@@ -60,22 +60,22 @@ def find(code: str) -> Case:
 
 
 def notice_of(objection: Objection) -> Notice:
-    """The notice it is against."""
+    """Return the notice that an objection is against."""
     return db.session.get_one(Notice, objection.notice_id)
 
 
 def against(objection: Objection) -> list[Subject]:
-    """What it bears on: the one subject, or all of the notice's when it is against the procedure."""
+    """Return an objection's subject, or all the notice's subjects if it is against the procedure."""
     return [Subject(one.kind, one.id) for one in bearing.subjects([objection])]
 
 
 def took_part(objection: Objection, people: Sequence[int]) -> set[int]:
-    """Those of `people` who ever acted on what the objection bears on, or decided it at an earlier level."""
+    """Return those of `people` who acted on the objection's subjects or decided it at an earlier level."""
     return bearing.took_part([objection], people)
 
 
 def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
-    """Officers and district officers over a place, each least busy with objections first."""
+    """Return the ids of an area's sub-district officers and district officers, each with fewest objections first."""
     officers = people.holders(path, now, ("officer", "district"))
     ids = {h.person_id for h in officers}
     busy = {row[0]: row[1] for row in db.session.execute(*_select_holders(list(ids)))}
@@ -96,24 +96,27 @@ def _select_holders(ids: Sequence[int]) -> Select[int | None, int]:
 
 
 def panel(objection: Objection) -> Sequence[ObjectionVote]:
-    """The members of the panel that holds it now."""
+    """Return the seats and votes of an objection's current panel."""
     query = select(ObjectionVote).where(ObjectionVote.lot_id == objection.panel_lot_id)
     return db.session.scalars(query.order_by(ObjectionVote.person_id)).all()
 
 
 def earlier_panelists(objection_id: int) -> set[int]:
-    """Everybody ever drawn for it."""
+    """Return the ids of everyone who has been on a panel for this objection."""
     query = select(ObjectionVote.person_id).where(ObjectionVote.objection_id == objection_id)
     return set(db.session.scalars(query))
 
 
 def of_lot(lot_id: int) -> Objection | None:
-    """The objection a panel is drawn for."""
+    """Return the objection whose current panel comes from this draw, or None."""
     return db.session.scalar(select(Objection).where(Objection.panel_lot_id == lot_id))
 
 
 def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str | None:
-    """The answer to the objection upheld last as `outcome`, to a notice or to one it corrects: what is right."""
+    """Return the reply to the latest objection about a subject that was upheld as `outcome`, or None.
+
+    Objections to this notice and to earlier ones of the same kind and owner are considered.
+    """
     corrected, first = get_alias(Notice, "corrected"), get_alias(Notice, "first")
     query = (
         select(Objection.answer)
@@ -125,13 +128,13 @@ def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str
 
 
 def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
-    """Objections upheld as `outcome` that bear on a subject."""
+    """Return the SQL condition that an objection concerning the subject was upheld as `outcome`."""
     about = or_(Objection.subject_id == subject_id, Objection.subject_id.is_(None))
     return and_(Objection.outcome == outcome, about)
 
 
 def handler_of_like(objection: Objection) -> int | None:
-    """Who handles an open objection to the same notice by the same person, or else to the same thing."""
+    """Return the handler of an undecided objection to the same notice with the same objector or subject, or None."""
     same = Objection.person_id == objection.person_id
     thing = (
         Objection.subject_id.is_(None)
@@ -154,7 +157,7 @@ def handler_of_like(objection: Objection) -> int | None:
 
 
 class Beside(NamedTuple):
-    """An open objection to the same notice with the same handler, and what it is against."""
+    """An undecided objection with the same notice and handler, its subject, and whether the objector is the same."""
 
     objection: Objection
     about: SubjectRow | None
@@ -162,9 +165,10 @@ class Beside(NamedTuple):
 
 
 def beside(objection: Objection) -> Sequence[Beside]:
-    """What its handler may deal with together: it and the others to the notice, its own person's first.
+    """Return this objection and the handler's other undecided ones to the notice, the same objector's first.
 
-    A shielded one is linked to no other: a named one would tell whose it is, without a look that is journalled.
+    A confidential objection is never linked to others by objector, as that would identify them without an audit
+    record.
     """
     same = Objection.id == objection.id
     if not objection.shielded:
@@ -183,7 +187,7 @@ def beside(objection: Objection) -> Sequence[Beside]:
 
 
 class Line(NamedTuple):
-    """A line of a place's public list."""
+    """A row in an area's public list of objections."""
 
     objection: Objection
     notice: Notice
@@ -191,7 +195,7 @@ class Line(NamedTuple):
 
 
 def listed(path: str, before: int, limit: int) -> Sequence[Line]:
-    """Objections below a path, newest first, before an id (0: from the newest)."""
+    """Return objections in an area and its subareas, newest first, with ids below `before` (0 for no bound)."""
     query = (
         select(Objection, Notice, SubjectRow)
         .join(Notice, Notice.id == Objection.notice_id)
@@ -206,7 +210,7 @@ def listed(path: str, before: int, limit: int) -> Sequence[Line]:
 
 
 def counts(path: str) -> dict[str, int]:
-    """How many objections below a path are in each state."""
+    """Return the number of objections in each state for an area and its subareas."""
     query = (
         select(Objection.state, func.count())
         .join(Notice, Notice.id == Objection.notice_id)
@@ -217,37 +221,37 @@ def counts(path: str) -> dict[str, int]:
 
 
 def objectors(notice_id: int, **only: bool) -> set[int]:
-    """Whoever objected to a notice; with `shielded=True`, without their name."""
+    """Return the ids of a notice's objectors, filtered by `only`: `shielded=True` selects the confidential ones."""
     return set(db.session.scalars(select(Objection.person_id).filter_by(notice_id=notice_id, **only)))
 
 
 def open_objectors(notice_id: int) -> set[int]:
-    """Who has an open objection to a notice."""
+    """Return the ids of people with an open objection to a notice."""
     query = select(Objection.person_id).where(Objection.notice_id == notice_id, Objection.state.in_(OPEN))
     return set(db.session.scalars(query))
 
 
 def decisions(objection_id: int) -> Sequence[ObjectionDecision]:
-    """Its answers, first level first."""
+    """Return the decisions on an objection, lowest level first."""
     query = select(ObjectionDecision).where(ObjectionDecision.objection_id == objection_id)
     return db.session.scalars(query.order_by(ObjectionDecision.level)).all()
 
 
 def appeals(objection_id: int) -> Sequence[ObjectionAppeal]:
-    """Its appeals, first one first."""
+    """Return an objection's appeals, earliest first."""
     query = select(ObjectionAppeal).where(ObjectionAppeal.objection_id == objection_id)
     return db.session.scalars(query.order_by(ObjectionAppeal.level)).all()
 
 
 def lots(objection: Objection) -> Sequence[Lot]:
-    """The lot of the panel that holds it now, and those of earlier panels."""
+    """Return the random draws of an objection's current and earlier panels, oldest first."""
     earlier = select(ObjectionVote.lot_id).where(ObjectionVote.objection_id == objection.id)
     query = select(Lot).where(or_(Lot.id == objection.panel_lot_id, Lot.id.in_(earlier)))
     return db.session.scalars(query.order_by(Lot.id)).all()
 
 
 def of_notice(notice_id: int) -> Sequence[tuple[Objection, SubjectRow | None]]:
-    """A notice's objections with what each is against, oldest first."""
+    """Return a notice's objections, each with its subject (None for the procedure), oldest first."""
     return [(row[0], row[1]) for row in db.session.execute(*_of_notice(notice_id))]
 
 
@@ -258,10 +262,10 @@ def _of_notice(notice_id: int) -> Executable:
 
 
 def moved_on(notice_id: int, subject_id: int | None) -> bool:
-    """Whether all an objection would bear on has taken a step after its gate was let go.
+    """Return whether the subject (every subject, if None) has changed state since the notice released it.
 
-    What the gate itself set going, at the instant it opened, does not count, but for kinds `AT_ONCE`.
-    A result has gone on once its cycle has ended.
+    Steps triggered by the release itself do not count, except for `AT_ONCE` kinds. A D3 result has moved on once
+    its cycle has ended.
     """
     let_go = bearing.let_go()
     moved = exists().where(
@@ -284,7 +288,7 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
 
 
 def overdue(now: datetime) -> Sequence[Objection]:
-    """Objections not acknowledged or not decided in time, the longest due first."""
+    """Return the objections past their acknowledgement or decision deadline, most overdue first."""
     query = select(Objection).where(
         Objection.state.in_(("received", "acknowledged")), Objection.due_at <= now
     )
@@ -292,20 +296,23 @@ def overdue(now: datetime) -> Sequence[Objection]:
 
 
 def unappealed(now: datetime) -> Sequence[Objection]:
-    """Rejected objections whose time for an appeal has run out."""
+    """Return the rejected objections whose appeal period has expired."""
     query = select(Objection).where(Objection.state == "rejected", Objection.due_at <= now)
     return db.session.scalars(query.order_by(Objection.due_at, Objection.id)).all()
 
 
 class Mine(NamedTuple):
-    """An objection on somebody's desk, and what they are in it: ``handler``, ``panel``, ``objector``."""
+    """An objection on a person's task list, with their part in it: `handler`, `panel` or `objector`."""
 
     objection: Objection
     part: str
 
 
 def on_desk(person_id: int, actor: Actor | None = None) -> Sequence[Mine]:
-    """What somebody has to decide or vote on (as `actor`: while in office there), or may appeal: one statement."""
+    """Return the objections a person must handle or vote on, and their own open ones, in one query.
+
+    If `actor` is given, omit those for which they no longer have the role.
+    """
     return [
         Mine(one, part)
         for one, part, path in db.session.execute(*_on_desk(person_id))
@@ -334,7 +341,7 @@ def _on_desk(person_id: int) -> Executable:
 
 
 def owner_row(notice: Notice) -> SubjectRow:
-    """The cycle or project a notice is filed under."""
+    """Return the cycle or project that a notice is filed under."""
     return db.session.scalars(*_select_owner_row(notice.log_id, notice.log_index)).one()
 
 
@@ -348,12 +355,12 @@ def _select_owner_row(log_id: int, log_index: int) -> Select[SubjectRow]:
 
 
 def with_phone_and_name(phone: str, name: str) -> int | None:
-    """Somebody already known by this phone number under this very name."""
+    """Return the id of the existing person with this phone number and exact name, or None."""
     return match_people([Newcomer(name, phone=phone)])[0]
 
 
 def fresh(members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int) -> list[int]:
-    """Whom to draw a panel from: the unbarred, those never drawn for it when enough of them are left."""
+    """Return the candidates for a panel: members not `barred`, also excluding those `used` if `size` remain."""
     able = [m for m in members if m not in barred]
     unused = [m for m in able if m not in used]
     return unused if len(unused) >= size else able

@@ -1,4 +1,4 @@
-"""An objection's life (异议): received, acknowledged, decided, appealed twice at most. Pure."""
+"""The objection (异议) state machine and its pure rules: received, acknowledged, decided, and at most two appeals."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ MACHINE = Machine(
         step("received", "withdraw", "withdrawn", "resident worker", "notices"),
         step("acknowledged", "uphold", "upheld", "officer district panel", "notices"),
         step("acknowledged", "reject", "rejected", "officer district panel", "notices"),
-        # the second appeal's rejection is the last word
+        # rejection of the second appeal is final
         step("acknowledged", "reject_finally", "settled", "district panel", "notices"),
         step("acknowledged", "withdraw", "withdrawn", "resident worker", "notices"),
-        # a rejection holds on until the appeal's time has run, or the objector lets it stand
+        # a rejected objection keeps its hold until the appeal period ends or the objector accepts
         step("rejected", "appeal", "received", "resident worker", "notices"),
         step("rejected", "accept", "settled", "resident worker", "notices"),
         step("rejected", "lapse", "settled", CLOCK, "notices"),
@@ -31,7 +31,7 @@ MACHINE = Machine(
 )
 OPEN = ("received", "acknowledged", "rejected")
 LAST_LEVEL = 2
-"""0 first, 1 the sub-district's answer to an appeal, 2 the district's."""
+"""The highest appeal level. Levels are 0 first instance, 1 sub-district and 2 district."""
 PANEL = 3
 REJECTED = "rejected"
 
@@ -48,7 +48,7 @@ WAITS_FOR = {
     "acknowledged": N_("%(office)s最迟%(due)s答复。"),
     "rejected": N_("答复认定不成立，提出人最迟%(due)s可以申请复核；到时没有申请就进入下一步。"),
 }
-"""What an open one waits for, in one sentence."""
+"""A message for each open state saying what happens next."""
 OUTCOMES = {
     "fact": N_("成立：公示写的事实有误"),
     "substance": N_("成立：实质内容有问题"),
@@ -57,7 +57,7 @@ OUTCOMES = {
 }
 OFFICES = {"officer": N_("街道"), "district": N_("区"), "panel": N_("议事会抽签小组")}
 ROLES = {"officer": "officer", "district": "district", "panel": "council_member"}
-"""Which role somebody needs to decide for an office."""
+"""The role required to decide for each authority."""
 CHANNELS = {"web": N_("网上"), "counter": N_("窗口"), "letter": N_("信件")}
 
 CONSEQUENCES = {
@@ -71,14 +71,14 @@ CONSEQUENCES = {
     "E7": ("fact", "substance", "procedure"),
     "E8": ("substance", "procedure"),
 }
-"""What an objection to each kind of notice may be upheld as (procedure: Notices, the table of outcomes)."""
+"""The grounds on which an objection can be upheld, by notice kind (docs/procedure/)."""
 
 WHOLE = "round"
-"""The kind of subject that stands for all of its notice: an objection to it is one to the procedure."""
+"""The subject kind that represents its entire notice. An objection to it counts as one to the procedure."""
 OF_SUPPLIERS = ("E1", "E7")
-"""Notices to which every firm may object, wherever it is from."""
+"""Notice kinds that any contractor may object to, wherever it is based."""
 AT_ONCE = ("E6", "E7", "E8")
-"""Notices whose gate itself does what cannot be undone: a variation or a suspension begins, a project is born."""
+"""Notice kinds whose release is irreversible: a variation or suspension takes effect, or a project is created."""
 
 _NEW_VERSION = N_(
     "修改成新版本，重新征求意见，再由议事会表决。"
@@ -113,7 +113,7 @@ EFFECTS = {
     ("E8", "substance"): N_("不按应急办，这件事继续按居民反映办理。"),
     ("E8", "procedure"): N_("不按应急办，这件事继续按居民反映办理。"),
 }
-"""What follows, in words, for whoever decides and whoever reads it."""
+"""Descriptions of the consequences, by notice kind and outcome."""
 OVERTAKEN = {
     "D1": N_(
         "这份公示里没有通过初审的提案，不补充公示，初审结果不因此改变。对初审不服，由提案人在公示期内向议事会申诉。"
@@ -123,7 +123,7 @@ OVERTAKEN = {
     "E7": N_("公示期满时暂停承接已经生效，不因此解除。"),
     "E8": N_("公示期满时项目已经立项，不因此停下；要停，须另行终止项目。"),
 }
-"""What is said instead, where what the notice tells was past changing when the objection was upheld."""
+"""The descriptions used instead of `EFFECTS` if it was too late to change anything when the objection was upheld."""
 
 NO_OBJECTION = Refusal("no_objection", N_("没有这件异议。"), N_("请从公示页的异议列表查找。"), 404)
 NO_PERIOD = Refusal(
@@ -155,7 +155,7 @@ NOT_ENTERED = Refusal(
     N_("这一件不能代为登记。"),
     N_("请告诉本人：可以自己登录查看，也可以直接向街道询问。对别的内容仍可以登记。"),
 )
-"""Said to a worker in the place of `ALREADY_OPEN`, which would tell whose a shielded objection is."""
+"""Shown to a worker instead of `ALREADY_OPEN`, which would identify a confidential objector."""
 BOX_DATE = Refusal(
     "box_date",
     N_("信件投进意见箱的日期不在公示期内，不能登记为异议。"),
@@ -192,7 +192,7 @@ NONE_CHOSEN = Refusal(
     "none_chosen", N_("还没有勾选要一并办理的异议。"), N_("请勾选同一份公示的一件或几件异议。"), 422
 )
 MOST_A_DAY = 5
-"""Objections of one person to one notice in one day; the first is never refused (our default)."""
+"""The daily limit on one person's online objections to one notice (this project's default)."""
 TOO_MANY = Refusal(
     "too_many_today",
     N_("您今天对这份公示已经提了%(count)d件异议，今天不能再在网上提了。"),
@@ -215,23 +215,23 @@ NOT_DUE = Refusal("not_due", N_("时限还没有到。"), N_("时限到后系统
 
 
 def running(posted_at: datetime, ends_at: datetime | None, at: datetime) -> bool:
-    """Whether an objection reaching us `at` is in time: the period is half-open, 24:00 is too late."""
+    """Return whether `at` is within the notice period. The end is exclusive."""
     return ends_at is not None and posted_at <= at < ends_at
 
 
 def in_box_at(on: date, now: datetime, zone: ZoneInfo) -> datetime:
-    """The instant a letter put in the box on a day counts as received: the day's last second, never later than now."""
+    """Return when a letter put in the box on day `on` counts as received: the day's last second, or now if earlier."""
     end = midnight(on, zone, 1) - timedelta(seconds=1)
     return min(end, now)
 
 
 def day_began(now: datetime, zone: ZoneInfo) -> datetime:
-    """Midnight at which the local day of `now` began."""
+    """Return the midnight that began the local day of `now`."""
     return midnight(now.astimezone(zone).date(), zone)
 
 
 def standing(on_roll: bool, supplier: bool, affected: str) -> str:
-    """By what right somebody objects: ``roll``, ``supplier``, ``affected``; empty when by none."""
+    """Return a person's standing to object: `roll`, `supplier`, `affected`, or an empty string for none."""
     if on_roll:
         return "roll"
     if supplier:
@@ -240,17 +240,17 @@ def standing(on_roll: bool, supplier: bool, affected: str) -> str:
 
 
 def may_uphold_as(kind: str, outcome: str) -> bool:
-    """Whether an objection to a notice of `kind` may end as `outcome`."""
+    """Return whether `outcome` is allowed for an objection to a notice of `kind`."""
     return outcome == REJECTED or outcome in CONSEQUENCES.get(kind, ())
 
 
 def chosen_handler(
     level: int, officers: Sequence[int], districts: Sequence[int], barred: AbstractSet[int]
 ) -> tuple[str, int] | None:
-    """Who decides: (office, person), the first without part; None: a panel is to be drawn.
+    """Return the first (authority, person id) not barred at this level, or None if a panel must be drawn.
 
-    `officers` and `districts` come least busy first. Level 1 goes on to the district when the sub-district
-    has nobody else, level 2 is the district's alone.
+    `officers` and `districts` are sorted least busy first. Level 1 falls back to the district; level 2 uses only
+    the district.
     """
     offices = {
         0: (("officer", officers),),
@@ -265,7 +265,7 @@ def chosen_handler(
 
 
 def panel_outcome(votes: Sequence[str], size: int) -> str | None:
-    """What more than half of a panel of `size` agree on (two of three); None while nobody does."""
+    """Return the outcome chosen by more than half of a panel of `size`, or None if there is none yet."""
     if not votes:
         return None
     outcome, count = Counter(votes).most_common(1)[0]

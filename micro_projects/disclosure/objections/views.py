@@ -1,4 +1,4 @@
-"""Objecting, on the web or at the counter, and an objection's own page for everybody and for its handler."""
+"""Pages for filing an objection, online or at the service counter, and for viewing and handling one."""
 
 from __future__ import annotations
 
@@ -41,13 +41,13 @@ from micro_projects.web.transactions import begin_create, begin_form_write, begi
 
 PROCEDURE = "procedure"
 ONLY_ONE = 3
-"""Choices of a notice about one thing: none, the procedure, and that thing, which is then chosen already."""
+"""The choice count for a single-subject notice (blank, procedure, subject). Its subject is preselected."""
 
 
 @bp.get("/notices/<code>/object")
 @allow("objection.file")
 def object_form(code: str) -> Any:
-    """The form for objecting, with what is public about it."""
+    """Show the form for objecting to a notice."""
     one, form = queries.notice(code), Object()
     _offered(form, one)
     if len(form.about.choices) == ONLY_ONE:
@@ -58,7 +58,7 @@ def object_form(code: str) -> Any:
 @bp.post("/notices/<code>/object")
 @allow("objection.file")
 def object_post(code: str) -> Any:
-    """Object."""
+    """File an objection from the submitted form."""
     one = queries.notice(code)
     form = _offered(Object(), one)
     return handle_form(
@@ -72,7 +72,7 @@ def object_post(code: str) -> Any:
 @bp.get("/notices/<code>/enter")
 @allow("objection.enter")
 def enter_form(code: str) -> Any:
-    """The worker's form for an objection made at the counter or in a letter."""
+    """Show the worker's form for an objection made at the service counter or by letter."""
     known = helped(request.args.get("resident"))
     form = Enter(resident=known.entry.code if known else "", channel="counter" if known else None)
     return _object_page(queries.notice(code), form)
@@ -81,7 +81,7 @@ def enter_form(code: str) -> Any:
 @bp.post("/notices/<code>/enter")
 @allow("objection.enter")
 def enter_post(code: str) -> Any:
-    """Enter it."""
+    """Record an objection that a worker enters on someone's behalf."""
     one = queries.notice(code)
     form = _offered(Enter(), one)
     valid = form.validate()
@@ -156,13 +156,13 @@ def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> s
     )
 
 
-# -- one objection -------------------------------------------------------------------------------------
+# A single objection
 
 
 @bp.get("/objections/<code>")
 @allow("objection.read")
 def objection(code: str) -> Any:
-    """One objection: where it stands, its answers, and what its reader may do."""
+    """Show an objection's status, its replies and the actions available to the viewer."""
     return _page(objection_queries.find(code))
 
 
@@ -218,7 +218,7 @@ def _effect(kind: str, outcome: str, overtaken: bool) -> str | None:
 
 
 def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
-    """How an objection to a notice of `kind` may end, each with what follows."""
+    """Return the outcome choices for an objection to a notice of `kind`, each labelled with its consequence."""
     found = []
     for outcome in (*objection_rules.CONSEQUENCES.get(kind, ()), objection_rules.REJECTED):
         label = _(objection_rules.OUTCOMES[outcome])
@@ -240,35 +240,35 @@ def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
 @bp.post("/objections/<code>/acknowledge")
 @allow("objection.acknowledge")
 def acknowledge(code: str) -> Any:
-    """Take it up."""
+    """Acknowledge an objection as its handler."""
     return _do(code, objection_deciding.acknowledge)
 
 
 @bp.post("/objections/<code>/withdraw")
 @allow("objection.withdraw")
 def withdraw(code: str) -> Any:
-    """The objector takes it back."""
+    """Withdraw an objection for the objector."""
     return _do(code, objection_actions.withdraw)
 
 
 @bp.post("/objections/<code>/accept")
 @allow("objection.accept")
 def accept(code: str) -> Any:
-    """The objector lets the answer stand."""
+    """Record that the objector accepts the rejection of their objection."""
     return _do(code, objection_actions.accept)
 
 
 @bp.post("/objections/<code>/decide")
 @allow("objection.decide")
 def decide(code: str) -> Any:
-    """Decide it, with an answer; what becomes public, its consequences too, is shown first."""
+    """Decide an objection, after a preview of the reply and consequences that will be published."""
     return _answer(code, objection_deciding.decide, publish)
 
 
 @bp.post("/objections/<code>/vote")
 @allow("objection.vote")
 def vote(code: str) -> Any:
-    """A panel member votes; shown beforehand, the outcome would tell how the others voted."""
+    """Record a panel member's vote. There is no preview, because it would reveal how the others voted."""
     return _answer(code, objection_deciding.vote, begin_write)
 
 
@@ -298,7 +298,7 @@ def _answer(
 @bp.post("/objections/<code>/appeal")
 @allow("objection.appeal")
 def appeal(code: str) -> Any:
-    """The objector goes on to the next level."""
+    """Appeal a rejected objection to the next level."""
     case, form = objection_queries.find(code), Appeal()
 
     def do(at: datetime) -> None:
@@ -318,7 +318,7 @@ def appeal(code: str) -> Any:
 @bp.post("/objections/<code>/identity")
 @allow("objection.reveal")
 def identity(code: str) -> Any:
-    """The handler sees who made it; the look is journalled."""
+    """Show the objector's name and phone number to the handler and record that in the audit trail."""
     case = objection_queries.find(code)
     with begin_write() as at:
         name, phone = objection_deciding.reveal(get_actor(), case.objection, at)

@@ -1,4 +1,4 @@
-"""Open data is for everybody."""
+"""Permissions for open data, which anyone may read."""
 
 from micro_projects.web.access import ANYONE
 

@@ -1,4 +1,4 @@
-"""How a data file is answered: fingerprint, time, licence, for every page of the web; never a cookie."""
+"""HTTP responses for data files, with ETag, licence and CORS headers and no cookies."""
 
 from __future__ import annotations
 
@@ -27,18 +27,18 @@ TYPES = {
     "zip": "application/zip",
 }
 SECONDS = 60
-"""How long a copy may be used without asking again."""
+"""How long clients may cache a file, in seconds."""
 _SAVED = ("csv", "pb", "zip")
-"""Saved rather than shown: a browser would show them as plain signs."""
+"""Extensions served as downloads rather than displayed."""
 
 
 class DataFile(Response):
-    """An answer that is the same for everybody: whoever asks, no cookie goes out and none makes a difference."""
+    """A response that is identical for all users: it sets no cookie and does not vary by cookie."""
 
     implicit_sequence_conversion = False
 
     def get_wsgi_headers(self, environ: WSGIEnvironment) -> Headers:
-        """What is sent, without what signing in would have added."""
+        """Return the response headers without the `Vary` and `Set-Cookie` that session handling adds."""
         headers = super().get_wsgi_headers(environ)
         headers.remove("Vary")
         headers.remove("Set-Cookie")
@@ -46,13 +46,13 @@ class DataFile(Response):
 
 
 def answer(body: bytes, sha256: str, at: datetime | None, name: str, saved_as: str = "") -> Response:
-    """`body` under the name of a file, or 304 when the reader has it already."""
+    """Return a cacheable response for the data file `name`, or 304 if the client's ETag matches `sha256`."""
     digest = f"sha-256=:{base64.b64encode(bytes.fromhex(sha256)).decode()}:"
     return _answer(body, sha256, at, name, saved_as, {"Repr-Digest": digest})
 
 
 def growing(pieces: Iterable[bytes], tag: str, at: datetime, name: str, saved_as: str) -> Response:
-    """The same for what is made while it is sent: `tag` says what it is made of."""
+    """Return a streamed response for a data file, or 304. `tag` is an ETag derived from the source data."""
     return _answer(pieces, tag, at, name, saved_as, {})
 
 
@@ -75,14 +75,15 @@ def _answer(
         save_as(response, saved_as or name)
     for_everybody(response)
     response.make_conditional(request)
-    # set last: only the fingerprint decides, since withholding changes a feed without a newer notice in it
+    # Set after the conditional check so that only the ETag counts: a redaction changes a feed but not its
+    # date.
     if at is not None:
         response.last_modified = at.astimezone(UTC).replace(microsecond=0)
     return response
 
 
 def for_everybody(response: Response) -> Response:
-    """Any page may read it, without saying who reads (CORS)."""
+    """Add CORS headers that let any site read the response without credentials, and return it."""
     headers = response.headers
     headers["Access-Control-Allow-Origin"] = "*"
     headers["Access-Control-Allow-Methods"] = "GET, HEAD, OPTIONS"

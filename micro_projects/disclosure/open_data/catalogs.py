@@ -1,4 +1,4 @@
-"""The district's data sets as a catalogue (DCAT 3): one for each community and year, with its files."""
+"""The district's DCAT 3 catalogue, with one dataset per community and year."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ CONTEXT = {
 }
 MEDIA = {"csv": "text/csv", "json": "application/json", "zip": "application/zip"}
 ENDINGS = ("csv", "json")
-"""Of each table."""
+"""The file formats listed for each table."""
 WHOLE = {
     "district": ("全区数据", "Data of the whole district"),  # zh only
     "district.zh": ("全区数据，中文表头", "The same with Chinese headings"),  # zh only
@@ -36,7 +36,7 @@ Json = dict[str, Any]
 
 
 def catalog() -> tuple[bytes, datetime | None]:
-    """The catalogue, and when the newest disclosure in it was made: three statements."""
+    """Return the DCAT catalogue as JSON-LD and the time of its newest log entry, in three queries."""
     district, known = (
         require_found(places.district(), NO_FILE),
         {place.id: place for place in places.communities()},
@@ -80,7 +80,7 @@ def _of_cycle(place: Place, year: int, state: State) -> Json:
 
 
 def _whole(here: str, newest: datetime | None) -> Json:
-    """Everything at once."""
+    """Return the DCAT dataset entry for the district-wide ZIP archives."""
     base = here.rpartition("/")[0]
     return {
         "@id": f"{base}/district",

@@ -1,7 +1,7 @@
-"""Every community and year of a district in one archive, made while it is sent.
+"""Stream all of a district's communities and years as one ZIP archive.
 
-Cycles are read one after the other, each once: the releases go out at once, the rows of the tables wait on disk for
-their turn. So time grows as the data does, and memory holds one cycle.
+Each cycle is read once: its OCDS releases are sent immediately and its table rows are spooled to disk. Time is
+linear in the data and only one cycle is in memory.
 """
 
 from __future__ import annotations
@@ -28,12 +28,12 @@ WHOSE = (
     Column("community_name", "text", "社区", "The community", ""),
     Column("cycle", "integer", "周期", "The year of the cycle", ""),
 )
-"""The first columns of every table: whose row it is."""
+"""The leading columns of every table, which identify the community and cycle."""
 IN_MEMORY, PIECE = 2**18, 2**16
 
 
 class Cycle(NamedTuple):
-    """One community's year."""
+    """A community and a year."""
 
     place: Place
     year: int
@@ -42,7 +42,7 @@ class Cycle(NamedTuple):
 def archive(
     district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
 ) -> Generator[bytes, None, None]:
-    """The archive in pieces; `in_words`: with Chinese headings before the names of the columns."""
+    """Yield the district's ZIP archive in chunks. With `in_words`, tables also get Chinese headings."""
     growing = Growing()
     with ExitStack() as open_files:
         spools = {name: open_files.enter_context(SpooledTemporaryFile(IN_MEMORY)) for name in TABLES}
@@ -79,14 +79,14 @@ def _write(spool: IO[bytes], rows: Iterable[list[str]], first: str = "") -> None
 
 
 class _Package:
-    """One release package of all projects; none while there is no release, since the standard knows no empty one."""
+    """A streaming writer for one OCDS release package. It writes nothing if empty, as OCDS forbids empty packages."""
 
     def __init__(self, growing: Growing, district: Place, newest: datetime) -> None:
         self._growing, self._district, self._newest = growing, district, newest
         self._file: IO[bytes] | None = None
 
     def add(self, data: Dataset) -> None:
-        """A cycle's releases."""
+        """Append a cycle's OCDS releases to the package."""
         for _ocid, made in releases.every(data):
             for release in made:
                 if self._file is None:
@@ -104,7 +104,7 @@ class _Package:
         )
 
     def end(self) -> None:
-        """After the last."""
+        """Close the package's JSON and its file, if any release was written."""
         if self._file is not None:
             self._file.write(b"\n]\n}\n")
             self._file.close()

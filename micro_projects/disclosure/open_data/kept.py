@@ -1,4 +1,4 @@
-"""Files that were made once are kept while the log says the same; their fingerprints are their ETags."""
+"""An in-process cache of generated data files, keyed by the state of the log. Their hashes are their ETags."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from micro_projects.web.concurrency_limit import acquire_slot
 
 
 class File(NamedTuple):
-    """A file as it is sent."""
+    """A generated data file and its SHA-256."""
 
     body: bytes
     sha256: str
     at: datetime | None
-    """When the newest disclosure in it was made; None while there is none."""
+    """The time of the newest log entry in it, or None if there is none."""
 
 
 class _Key(NamedTuple):
@@ -41,12 +41,15 @@ class _Key(NamedTuple):
 
 
 def file(place: Place, year: int, name: str) -> File:
-    """One file of a cycle: one statement when it was made before, five when not; refused (404) when there is none."""
+    """Return a cycle's data file by name. Raises `Refused` (404) if there is none.
+
+    Takes one query if cached, otherwise five.
+    """
     return require_found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
 
 
 def sizes(place: Place, year: int, state: State | None = None) -> dict[str, int]:
-    """The size in bytes of every file of a cycle, by name; `state`: where it is known already."""
+    """Return the size in bytes of each of a cycle's data files, by name. Pass `state` if it is already loaded."""
     key, where = _key(place, state or queries.state(place, year)), _Where(place)
     made = {name: _file(key, where, name) for name in producing.names(_dataset(key, where))}
     return {name: len(one.body) for name, one in made.items() if one is not None}
@@ -58,7 +61,7 @@ def _key(place: Place, state: State) -> _Key:
 
 
 class _Where(NamedTuple):
-    """The place's row, which the key already names: never looked at to tell two files apart."""
+    """A wrapper that passes a `Place` to cached functions without making it part of the cache key."""
 
     place: Place
 
@@ -88,30 +91,33 @@ FEEDS: dict[str, Callable[[Dataset], bytes]] = {
     "notices.ics": calendars.notices,
     "sessions.ics": calendars.sessions,
 }
-"""A place's own feeds, over all its cycles."""
+"""The generators of an area's feeds, which cover all its cycles, by file name."""
 
 
 def feed(place: Place, name: str) -> File:
-    """One of a place's feeds; while nothing was posted there a calendar is empty, and Atom refused (404)."""
+    """Return an area's cached feed or calendar by file name.
+
+    If nothing was published there, a calendar is empty and the Atom feed raises `Refused` (404).
+    """
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
     return _feed(key, _Where(place), name)
 
 
 def meeting(place: Place, code: str) -> File:
-    """One session or forum for a calendar; refused (404) when it was never called."""
+    """Return the cached iCalendar file of a session or forum. Raises `Refused` (404) if it was never announced."""
     base: str = current_app.extensions["settings"].base_url
     key, where = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Where(place)
     data = _of_place(key, where)
     require_found(
         (data is not None and calendars.is_called(data, code)) or None, NO_FILE
-    )  # codes made up cost nothing more
+    )  # reject unknown codes before generating anything
     return _feed(key, where, code)
 
 
 @lru_cache(maxsize=8)
 def _of_place(key: tuple[object, ...], where: _Where) -> Dataset | None:
-    """Everything a place disclosed, put together once for all its feeds."""
+    """Return the cached dataset shared by all of an area's feeds, or None if it has no entries."""
     with acquire_slot():
         return producing.of_place(where.place)
 
@@ -127,7 +133,10 @@ def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
 
 
 def firms(district: Place, ending: str) -> File:
-    """What each firm was paid, over the whole district; refused (404) in any other format."""
+    """Return the cached district-wide table of payments per contractor.
+
+    Raises `Refused` (404) for an unknown format.
+    """
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, district.code, queries.district_state())
     return _firms(key, _Where(district), require_found(FIRMS.get(ending) and ending, NO_FILE))
@@ -149,7 +158,7 @@ def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File:
 
 
 def catalog() -> File:
-    """The district's catalogue; made again when anything was disclosed, or a place has another name."""
+    """Return the district's DCAT catalogue, cached until the log grows or an area is renamed."""
     base: str = current_app.extensions["settings"].base_url
     named = (require_found(places.district(), NO_FILE), *places.communities())
     names = tuple((place.code, place.name, place.name_en) for place in named)
@@ -165,7 +174,7 @@ def _catalog(key: tuple[object, ...]) -> File:
 
 @cache
 def dictionary(ending: str) -> File:
-    """The dictionary in one format, made once; refused (404) in any other."""
+    """Return the cached data dictionary as `csv` or `json`. Raises `Refused` (404) for any other format."""
     makers = {"csv": dictionary_file.as_csv, "json": dictionary_file.as_object}
     body = require_found(makers.get(ending), NO_FILE)()
     changed = datetime.fromtimestamp(FILE.stat().st_mtime, UTC)

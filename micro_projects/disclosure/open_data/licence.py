@@ -1,4 +1,4 @@
-"""Under what terms the data may be used (docs/decisions/open-data.md)."""
+"""The licence under which open data is published (docs/reference/open-data.md)."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 
 class Licence(NamedTuple):
-    """A licence: its short name, the address that identifies it, its full text in Chinese and in English."""
+    """A licence's short name, canonical URL, and the URLs of its Chinese and English texts."""
 
     name: str
     url: str

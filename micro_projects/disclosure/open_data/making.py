@@ -1,4 +1,4 @@
-"""How each file of a cycle is made out of its disclosures. Pure: whoever has the log can make them again."""
+"""Pure generators for a cycle's data files, so that anyone with the log can reproduce them."""
 
 from __future__ import annotations
 
@@ -35,18 +35,18 @@ def _feed(data: Dataset) -> bytes:
 
 
 IN_WORDS = ".zh.csv"
-"""The ending of a table with Chinese headings; not listed apart, as it says nothing more."""
+"""The suffix of a table with Chinese headings. These hold the same data and are not listed separately."""
 MAKERS: dict[str, Make] = dict(_makers())
-"""How each file is made, by its name under ``/open-data/<place>/<year>/``."""
+"""The generator of each file, by its name under `/open-data/<place>/<year>/`."""
 
 
 def names(data: Dataset) -> list[str]:
-    """The names of all files a cycle may have by now, in the order pages list them."""
+    """Return the names of all data files a cycle may currently have, in display order."""
     return [*MAKERS, *round_tables.names(data)]
 
 
 def make(data: Dataset, name: str) -> bytes | None:
-    """One file by its name; None when there is none, or nothing to be in it yet."""
+    """Generate the data file `name`; return None if the name is unknown or the file has no content yet."""
     maker = MAKERS.get(name)
     if maker is None and (table := name.removesuffix(IN_WORDS)) in TABLES and table != name:
         return tables.table_in_words(data, table)

@@ -1,4 +1,4 @@
-"""What the pages of open data show."""
+"""Template context for the open data pages."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ STANDARDS = {
     "notices.ics": ("iCalendar", N_("公示期的日历，可以加到手机日历里。")),
     "sessions.ics": ("iCalendar", N_("议事会会议的日历，可以加到手机日历里。")),
 }
-"""Files beside the tables, with what is in each."""
+"""The title and description of each standard-format file."""
 ROUND_FILES = {
     "pb": N_("投票的匿名选票，参与式预算研究通用的 Pabulib 格式"),
     "csv": N_("同样的匿名选票，表格"),
@@ -36,7 +36,10 @@ ROUND_FILES = {
 
 
 def index(only: Place | None = None) -> dict[str, Any]:
-    """Every community with its years, or `only` one; of many their names: two statements."""
+    """Return the index page's context: each community, or `only` one, with its years, in two queries.
+
+    If there are many communities, only a directory of their names is included.
+    """
     every = [only] if only else places.communities()
     directory = places.directory(every)
     states = {} if directory else queries.states(only.id if only else None, parts=False)
@@ -60,7 +63,7 @@ def index(only: Place | None = None) -> dict[str, Any]:
 
 
 def cycle(place: Place, year: int) -> dict[str, Any]:
-    """One cycle's files with their sizes."""
+    """Return the context for a cycle's open data page: its files with their sizes and URLs."""
     state = queries.state(place, year)
     sizes = kept.sizes(place, year, state)
 
@@ -107,5 +110,5 @@ def _address(place: Place, year: int, name: str) -> str:
 
 
 def _size(count: int) -> str:
-    """``12 kB``: never nought."""
+    """Format a byte count, such as `12 kB`, with a minimum of 1 kB."""
     return f"{max(1, round(count / 1000)):,} kB" if count < 1_000_000 else f"{count / 1_000_000:.1f} MB"

@@ -1,4 +1,4 @@
-"""Every file of a cycle, made from its disclosures alone: the same log gives the same bytes, wherever and whenever."""
+"""Load datasets from the log and generate a cycle's files. The same log always gives the same bytes."""
 
 from __future__ import annotations
 
@@ -23,14 +23,20 @@ __all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "na
 def files(
     place: str, year: int, upto: Mapping[str, int] | None = None, also: queries.Also = ()
 ) -> dict[str, bytes]:
-    """All files of a cycle by name. `upto` gives sizes of logs (``{"QH": 234}``): nothing after them is told."""
+    """Return all of a cycle's data files by name.
+
+    `upto` limits the entries used to given log sizes, such as `{"QH": 234}`; `also` selects additional entries.
+    """
     return _all(dataset(places.community(place), year, upto, also=also))
 
 
 def files_of_project(
     code: str, upto: Mapping[str, int] | None = None, also: queries.Also = ()
 ) -> dict[str, bytes]:
-    """The same files with what is about one project only."""
+    """Return the cycle's data files by name, restricted to the project `code`.
+
+    See `files` for the other arguments.
+    """
     place, year = queries.cycle_of_project(code)
     return _all(dataset(place, year, upto, only=code, also=also))
 
@@ -42,7 +48,10 @@ def _all(data: Dataset) -> dict[str, bytes]:
 def dataset(
     place: Place, year: int, upto: Mapping[str, int] | None = None, only: str = "", also: queries.Also = ()
 ) -> Dataset:
-    """What is disclosed of a cycle, ready to be written; refused (404) when nothing is."""
+    """Load a cycle's log entries as a `Dataset`, optionally for `only` one project.
+
+    Raises `Refused` (404) if empty.
+    """
     state = queries.state(place, year)
     told = queries.of_cycle(state.cycle_id, upto, also)
     if only:
@@ -52,11 +61,14 @@ def dataset(
 
 
 SHARED = ("money.", "redaction")
-"""Kinds that one project's files and bundle hold of all others of its cycle."""
+"""Prefixes of the entry kinds about other projects that one project's files and evidence bundle also include."""
 
 
 def _bears_on(told: Disclosure, code: str) -> bool:
-    """As its bundle has it: the files are made again from that, their own time included."""
+    """Return whether an entry belongs in the project's dataset.
+
+    This must match its evidence bundle, from which the verifier regenerates the files and their timestamps.
+    """
     return (
         told.about == code or told.about_kind not in ("proposal", "project") or told.kind.startswith(SHARED)
     )
@@ -66,11 +78,11 @@ NOTICES = (*(f"notice.{kind}" for kind in KINDS), "notice.extended", "notice.rel
 SESSIONS = (*calendars.TOLD_BY["session"], "session.minutes", *calendars.TOLD_BY["forum"])
 MOST_PAID = 500_000
 NEWEST = 600
-"""How many entries of the log a place's feeds go back."""
+"""The number of log entries that an area's feeds cover."""
 
 
 def of_place(place: Place) -> Dataset | None:
-    """A place's newest notices, sessions and forums, of whatever cycle; None while there are none."""
+    """Load an area's latest notices, sessions and forums from all cycles as a `Dataset`; None if there are none."""
     told = queries.of_place(place.path, (*NOTICES, *SESSIONS), NEWEST)
     return Dataset(where(place, 0), told) if told else None
 
@@ -80,16 +92,16 @@ PAYING = (
     *("money.pay", "money.release_retention", "money.reverse", "money.reclaim", "money.strike"),
     *("project.milestone", "money.terminate", "project.terminated"),
 )
-"""What tells who was paid how much, and whose advance came back."""
+"""The entry kinds needed to work out payments and returned advances per contractor."""
 
 
 def of_district(place: Place) -> Dataset:
-    """What was paid below a place, over all its communities and years."""
+    """Load the payment entries of an area and its subareas, for all years, as a `Dataset`."""
     return Dataset(where(place, 0), queries.of_place(place.path, PAYING, MOST_PAID))
 
 
 def where(place: Place, year: int) -> Where:
-    """A cycle's place in the world."""
+    """Return the `Where` for a cycle: its community, sub-district office, year and base URL."""
     office = queries.offices(place.path).get("subdistrict", place)
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     return Where(place.code, place.name, place.name_en, office.code, office.name, year, base)

@@ -1,4 +1,4 @@
-"""Reading the log for open data: a fixed number of statements, whatever the size of a cycle."""
+"""Log queries for open data. The number of SQL statements does not depend on the size of a cycle."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 _TOLD = ("text", "facts", "said-%", "person-%", *ATTACHED)
-"""Parts that rows are made from: the sentence, the facts with names and own words, a round's files."""
+"""LIKE patterns for the parts that open data uses: summary, facts, user text, names and round files."""
 
 
 class State(NamedTuple):
-    """Where the disclosures of a cycle stand: the same state gives the same files."""
+    """A version stamp of a cycle's log entries. Equal states produce identical files."""
 
     cycle_id: int
     year: int
@@ -32,15 +32,15 @@ class State(NamedTuple):
     newest: datetime | None
     logs: int
     parts: int
-    """How many parts can still be read: a redaction lowers it."""
+    """The number of readable parts, which a redaction lowers."""
 
 
 def states(
     place_id: int | None = None, year: int | None = None, *, parts: bool = True
 ) -> dict[tuple[int, int], State]:
-    """The state of each cycle with disclosures, by place and year: one statement.
+    """Return the version stamp of each cycle with log entries, by (area id, year), in one query.
 
-    Counting `parts` reads all that was ever disclosed: lists, which name no file's version, go without.
+    Counting `parts` reads all published content, so listings that need no file version turn it off.
     """
     query = (
         select(
@@ -69,7 +69,7 @@ def states(
 
 
 def state(place: Place, year: int) -> State:
-    """The state of one cycle; refused (404) when nothing of it is disclosed."""
+    """Return the version stamp of a cycle's log entries. Raises `Refused` (404) if it has none."""
     return require_found(states(place.id, year).get((place.id, year)), NO_CYCLE)
 
 
@@ -78,14 +78,14 @@ def _subject() -> Any:
 
 
 Also = Sequence[ColumnElement[bool]]
-"""Which entries are wanted besides a cycle's own."""
+"""SQL conditions selecting log entries in addition to a cycle's own."""
 
 
 def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = ()) -> list[Disclosure]:
-    """Every disclosure of a cycle in the order of the log, up to these sizes of logs: two statements."""
+    """Return a cycle's log entries in log order, limited to the log sizes in `upto`, in two queries."""
     own = SubjectRow.cycle_id == cycle_id
     query = _entries().where(or_(own, *also))
-    if also:  # their subjects first: no index finds an "or" over two tables
+    if also:  # filter by subject first: no index serves an OR across two tables
         others = (select(LogEntry.subject_id).where(one).correlate(None) for one in also)
         query = query.where(
             SubjectRow.id.in_(select(SubjectRow.id).where(own).correlate(None).union(*others))
@@ -94,7 +94,7 @@ def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = 
 
 
 def cycle_of_project(code: str) -> tuple[Place, int]:
-    """The place and the year of a project; refused (404) when there is none."""
+    """Return a project's area and cycle year. Raises `Refused` (404) if there is no such project."""
     query = (
         select(Place, Cycle.year)
         .select_from(SubjectRow)
@@ -107,14 +107,14 @@ def cycle_of_project(code: str) -> tuple[Place, int]:
 
 
 def of_place(path: str, kinds: Sequence[str], limit: int) -> list[Disclosure]:
-    """The newest disclosures of some kinds below a place, in the order of the log: two statements."""
+    """Return the latest `limit` entries of these kinds in an area and its subareas, in log order, in two queries."""
     query = _entries().where(LogEntry.path.startswith(path, autoescape=True), LogEntry.kind.in_(kinds))
     newest = query.order_by(None).order_by(LogEntry.log_id.desc(), LogEntry.index.desc()).limit(limit)
     return _read(newest, None)[::-1]
 
 
 def place_state(path: str) -> tuple[int | None, int | None, int]:
-    """Where the disclosures below a place stand: one statement."""
+    """Return a cache key for an area's log entries: the highest log id, highest index and count."""
     query = select(func.max(LogEntry.log_id), func.max(LogEntry.index), func.count())
     below = select(Place.path).where(Place.path.startswith(path, autoescape=True))
     row = db.session.execute(query.where(LogEntry.path.in_(below))).one()
@@ -122,7 +122,7 @@ def place_state(path: str) -> tuple[int | None, int | None, int]:
 
 
 def district_state() -> tuple[int | None, int | None]:
-    """Where all disclosures stand, without reading one: the newest log, and how long the logs are together."""
+    """Return a cache key for all log entries: the newest log's id and the total size of the logs."""
     row = db.session.execute(select(func.max(Log.id), func.sum(Log.size))).one()
     return row[0], row[1]
 
@@ -162,7 +162,7 @@ def _disclosure(entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[
     return Disclosure(
         log,
         entry.index,
-        entry.issued_at.replace(microsecond=0),  # as its leaf says it: `verify` knows no more
+        entry.issued_at.replace(microsecond=0),  # match the leaf's precision, which is all that `verify` has
         entry.kind,
         kind,
         code,
@@ -175,7 +175,7 @@ def _disclosure(entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[
 
 
 def offices(path: str) -> dict[str, Place]:
-    """The places a path goes through, by level: one statement."""
+    """Return the area at `path` and its ancestors, by level, in one query."""
     parts = path.strip("/").split("/")
     paths = ["/".join(parts[: n + 1]) + "/" for n in range(len(parts))]
     return {place.level: place for place in db.session.scalars(select(Place).where(Place.path.in_(paths)))}

@@ -1,4 +1,4 @@
-"""What open data refuses, in words."""
+"""Errors for open data requests."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 

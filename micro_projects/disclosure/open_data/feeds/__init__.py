@@ -1,1 +1,4 @@
-"""Feeds, calendars and sitemaps."""
+"""Atom feeds, iCalendar files and sitemaps.
+
+Start with `views.py`; `atom.py` and `calendars.py` write the formats.
+"""

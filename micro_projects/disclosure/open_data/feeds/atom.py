@@ -1,4 +1,4 @@
-"""Atom (RFC 4287): notices as a feed, newest first. Chinese, as disclosed; the same notice keeps its id for ever."""
+"""The Atom (RFC 4287) feed of notices, newest first, in the published Chinese. Entry ids never change."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from micro_projects.disclosure.open_data.tables.writing import instant
 
 NAMESPACE = "http://www.w3.org/2005/Atom"
 MOST = 200
-"""Entries of a feed; all notices are in the tables."""
+"""The maximum number of feed entries. The tables list all notices."""
 
 
 def feed(data: Dataset, address: str) -> bytes:
-    """The feed at `address`."""
+    """Return the Atom feed of the dataset's newest notices; `address` is the feed's own URL."""
     shown = notice_rows.posted(data)[::-1][:MOST]
     updated = {told.id: _updated(data, told) for told in shown}
     root = Xml.Element("feed", {"xmlns": NAMESPACE, "xml:lang": "zh-CN"})
@@ -65,7 +65,7 @@ def _add(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> N
 
 
 def _plain(text: str) -> str:
-    """Without the signs XML 1.0 cannot hold."""
+    """Return `text` without the characters that XML 1.0 forbids."""
     return "".join(
         sign for sign in text if sign in "\t\n\r" or (ord(sign) >= 0x20 and ord(sign) not in (0xFFFE, 0xFFFF))
     )

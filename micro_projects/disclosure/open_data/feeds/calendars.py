@@ -1,4 +1,4 @@
-"""iCalendar (RFC 5545): notice periods, council sessions and forums for anybody's calendar. Chinese, as disclosed."""
+"""iCalendar (RFC 5545) files of notice periods, council sessions and forums, in the published Chinese."""
 
 from __future__ import annotations
 
@@ -12,41 +12,41 @@ from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
 from micro_projects.disclosure.open_data.tables.writing import local_day
 
 OCTETS = 75
-"""The longest line, without its line break."""
+"""The maximum line length in bytes, excluding the line break."""
 _ESCAPES = str.maketrans({"\\": "\\\\", ";": "\\;", ",": "\\,", "\n": "\\n", "\r": None})
 TOLD_BY = {
     "session": ("session.called", "session.supplemented", "session.adjourned", "session.cancelled"),
     "forum": ("forum.called", "forum.cancelled"),
 }
-"""The disclosures that make and change an event."""
+"""The log entry kinds that create or change each type of event."""
 Lines = Iterator[tuple[str, str]]
 
 
 def notices(data: Dataset) -> bytes:
-    """Each notice with a period as whole days, from the day it was posted to its last."""
+    """Return an iCalendar file with an all-day event spanning each notice period."""
     name = f"{data.where.name}公示期"  # zh only
     return _calendar(data, name, (list(_notice(data, told)) for told in notice_rows.posted(data)))
 
 
 def sessions(data: Dataset) -> bytes:
-    """Each council session and each forum, as last called."""
+    """Return an iCalendar file of all council sessions and forums, as last announced."""
     name = f"{data.where.name}居民议事会会议和协商会"  # zh only
     return _calendar(data, name, (list(_meeting(data, told)) for told in _called(data).values()))
 
 
 def session(data: Dataset, code: str) -> bytes | None:
-    """One session or forum; None when it was never called."""
+    """Return an iCalendar file for one session or forum, or None if it was never announced."""
     told = _called(data).get(code)
     return None if told is None else _calendar(data, code, iter([list(_meeting(data, told))]))
 
 
 def is_called(data: Dataset, code: str) -> bool:
-    """Whether a session or forum of that code was ever called."""
+    """Return whether a session or forum with this code was ever announced."""
     return any(told.about == code for told in data.of("session.called", "forum.called"))
 
 
 def _called(data: Dataset) -> dict[str, Disclosure]:
-    """The newest call of each, by code."""
+    """Return the latest announcement of each session and forum, by code."""
     calls = data.of("session.called", "forum.called")
     return {told.about: told for told in calls if "starts_at" in told.facts}
 
@@ -125,7 +125,7 @@ def _folded(lines: Sequence[tuple[str, str]]) -> bytes:
         left, space = f"{name}:{value}".encode(), OCTETS
         while len(left) > space:
             cut = space
-            while left[cut] & 0xC0 == 0x80:  # never within a character
+            while left[cut] & 0xC0 == 0x80:  # do not split a UTF-8 character
                 cut -= 1
             out += left[:cut] + b"\r\n "
             left, space = left[cut:], OCTETS - 1

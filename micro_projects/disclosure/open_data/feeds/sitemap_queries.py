@@ -1,4 +1,4 @@
-"""Which pages search engines may find: counted by key, read part by part."""
+"""Queries for the sitemap, which is split into parts by id range."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from micro_projects.disclosure.log.models import Log, LogEntry, Notice
 from micro_projects.extensions import db
 
 PART = 5000
-"""How many keys a part of the map covers; the protocol allows 50,000 addresses."""
+"""The number of ids per sitemap part. The protocol allows 50,000 URLs."""
 PAGES = ("proposal", "project", "session", "round")
-"""Kinds of subjects with a page of their own."""
+"""Subject kinds that have their own page."""
 
 
 def parts() -> dict[str, int]:
-    """How many parts each kind of page has: one statement per kind."""
+    """Return the number of sitemap parts for each kind of page, with one query per kind."""
     notices = db.session.scalar(select(func.max(Notice.id))) or 0
     subjects = db.session.scalar(select(func.max(SubjectRow.id))) or 0
     found = {"subjects": subjects // PART + 1, "notices": notices // PART + 1}
@@ -30,7 +30,7 @@ def parts() -> dict[str, int]:
 
 
 def filled() -> list[str]:
-    """The names of the parts in which there is anything: keys may have wide gaps."""
+    """Return the names of the sitemap parts to list, skipping empty id ranges."""
     names = []
     for kind, key in (("subjects", SubjectRow.id), ("notices", Notice.id)):
         names += [f"{kind}-{first // PART}" for first in db.session.scalars(_firsts(key))]
@@ -39,7 +39,7 @@ def filled() -> list[str]:
 
 
 def _firsts(key: InstrumentedAttribute[int]) -> Select[int]:
-    """The first key of each part, found by leaping from one to the next."""
+    """Return a recursive query for the first id in each non-empty part, skipping from part to part."""
     found = select(func.min(key).label("first")).cte(recursive=True)
     beyond = select(func.min(key)).where(key >= (found.c.first // PART + 1) * PART)
     found = found.union_all(select(beyond.scalar_subquery()).where(found.c.first.is_not(None)))
@@ -47,7 +47,7 @@ def _firsts(key: InstrumentedAttribute[int]) -> Select[int]:
 
 
 def subjects(part: int) -> list[tuple[str, str, datetime]]:
-    """Kind, code and last disclosure of what has a page and was ever disclosed: one statement."""
+    """Return (kind, code, last publication time) of the published subjects in a sitemap part, in one query."""
     query = (
         select(SubjectRow.kind, SubjectRow.code, func.max(LogEntry.issued_at))
         .join(LogEntry, (LogEntry.subject_kind == SubjectRow.kind) & (LogEntry.subject_id == SubjectRow.id))
@@ -59,7 +59,7 @@ def subjects(part: int) -> list[tuple[str, str, datetime]]:
 
 
 def notices(part: int) -> list[tuple[str, datetime]]:
-    """Codes of notices with when they were posted: one statement."""
+    """Return (code, posting time) of the notices in a sitemap part, in one query."""
     query = select(Notice.code, Notice.posted_at).where(
         Notice.id >= part * PART, Notice.id < (part + 1) * PART
     )
@@ -67,7 +67,7 @@ def notices(part: int) -> list[tuple[str, datetime]]:
 
 
 def disclosures(log: str, part: int) -> list[tuple[int, datetime]]:
-    """Indexes of a log's entries with when they were made: one statement."""
+    """Return (index, time) of a log's entries in a sitemap part, in one query."""
     query = (
         select(LogEntry.index, LogEntry.issued_at)
         .join(Log, Log.id == LogEntry.log_id)
@@ -78,7 +78,7 @@ def disclosures(log: str, part: int) -> list[tuple[int, datetime]]:
 
 
 def cycles() -> list[tuple[str, int]]:
-    """Place and year of each cycle with disclosures: one statement."""
+    """Return (area code, year) of each cycle that has log entries, in one query."""
     told = select(LogEntry.log_id).where(LogEntry.subject_kind == "cycle", LogEntry.subject_id == Cycle.id)
     query = (
         select(Place.code, Cycle.year)

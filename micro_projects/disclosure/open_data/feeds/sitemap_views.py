@@ -1,4 +1,4 @@
-"""What search engines may find (sitemaps.org): an index, and parts by key. Public pages only."""
+"""The sitemap (sitemaps.org) of public pages: an index, and parts by id range."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ SUBJECTS = {
 @bp.get("/sitemap.xml")
 @allow("open_data.read")
 def sitemap() -> Any:
-    """The parts of the map."""
+    """Serve the sitemap index."""
     names = ["pages", *sitemap_queries.filled()]
     return _xml(
         "sitemapindex", "sitemap", [(url_for("open_data.sitemap_part", name=name), None) for name in names]
@@ -40,7 +40,7 @@ def sitemap() -> Any:
 @bp.get("/sitemap/<name>.xml")
 @allow("open_data.read")
 def sitemap_part(name: str) -> Any:
-    """One part: the pages of one kind within a stretch of keys."""
+    """Serve one sitemap part: the general pages, or one kind of page within an id range."""
     if name == "pages":
         return _xml("urlset", "url", _pages())
     kind, _dash, typed = name.rpartition("-")

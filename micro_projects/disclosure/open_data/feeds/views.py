@@ -1,4 +1,4 @@
-"""A place's feed and calendars, over all its cycles."""
+"""Routes for an area's Atom feed and calendars, covering all its cycles."""
 
 from __future__ import annotations
 
@@ -13,35 +13,35 @@ from micro_projects.web.access import allow
 @bp.get("/c/<place>/notices.atom")
 @allow("open_data.read")
 def notices_feed(place: str) -> Any:
-    """A place's notices for feed readers."""
+    """Serve the Atom feed of an area's notices."""
     return _sent(place, "notices.atom")
 
 
 @bp.get("/c/<place>/notices.ics")
 @allow("open_data.read")
 def notices_calendar(place: str) -> Any:
-    """A place's notice periods for calendars."""
+    """Serve an area's notice periods as iCalendar."""
     return _sent(place, "notices.ics")
 
 
 @bp.get("/c/<place>/sessions.ics")
 @allow("open_data.read")
 def sessions_calendar(place: str) -> Any:
-    """A place's council sessions for calendars."""
+    """Serve an area's council sessions and forums as iCalendar."""
     return _sent(place, "sessions.ics")
 
 
 @bp.get("/sessions/<code>.ics")
 @allow("open_data.read")
 def session_calendar(code: str) -> Any:
-    """One session for calendars."""
+    """Serve one council session as iCalendar."""
     return _meeting(code)
 
 
 @bp.get("/forums/<code>.ics")
 @allow("open_data.read")
 def forum_calendar(code: str) -> Any:
-    """One forum for calendars."""
+    """Serve one forum as iCalendar."""
     return _meeting(code)
 
 

@@ -1,4 +1,4 @@
-"""Releases about a contract: signed, paid, carried on, varied, ended. Each says what its disclosure said."""
+"""OCDS releases for a contract's signing, payments, progress, amendments and end, one per log entry."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def _reference(life: ProjectHistory, contract: Contract) -> Json:
 
 
 def _transaction(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """What was paid, came back from the bank or was reclaimed: each is a transaction of its own."""
+    """Return the release for a payment, reversal or reclaim, or None if the entry made no contract transaction."""
     made = life.transactions[-1] if life.transactions else None
     if made is None or made.seen is not told or made.contract is None:
         return None
@@ -90,7 +90,7 @@ def _progress(life: ProjectHistory, contract: Contract, implementation: Json) ->
 
 
 def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """A contract in force was varied, or goes on after a suspension."""
+    """Return the OCDS release for a variation or resumption of the running contract, or None if `told` is neither."""
     contract = life.running
     change = contract.changes[-1] if contract and contract.changes else None
     if contract is None or change is None or change.seen is not told:
@@ -124,7 +124,10 @@ def _accepted(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
 
 
 def _moved(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """The standard takes no document away: the notices of an acceptance that fell lose their type, and say why."""
+    """Return the release for a stage change that voids an acceptance or ends a contract, or None.
+
+    OCDS cannot remove documents, so voided acceptance notices lose their type and state the reason.
+    """
     if life.contract is None or not (life.undoes and voids_acceptance(told)):
         return ended(where, life, told)
     since = takewhile(lambda one: not voids_acceptance(one), reversed(life.seen[:-1]))
@@ -137,7 +140,7 @@ def _moved(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
 
 
 def ended(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """A contract is over: fulfilled, replaced or terminated."""
+    """Return the OCDS release for a contract's completion, replacement or termination; None if `told` ended none."""
     one = next((c for c in life.contracts if c.ended is told), None)
     if one is None:
         return None

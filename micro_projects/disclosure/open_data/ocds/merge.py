@@ -1,8 +1,7 @@
-"""What the releases of one process add up to: OCDS's merging rules for the fields we publish.
+"""Merge OCDS releases into a compiled release, following the OCDS rules for the fields we publish.
 
-Objects merge field by field; arrays of objects merge by `id`; everything else, and the fields the schema marks
-``wholeListMerge``, is replaced by the later release; null takes a field away. `id`, `date` and `tag` of releases are
-not merged.
+Objects merge field by field and arrays of objects by `id`. Other values, and fields marked `wholeListMerge`, are
+replaced by the later release; null removes a field. A release's `id`, `date` and `tag` are not merged.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ _WHOLE = ("additionalIdentifiers", "additionalClassifications")
 
 
 def compiled(releases: Sequence[Json]) -> Json:
-    """The state after the last of `releases`, which come in order of time."""
+    """Merge `releases`, given oldest first, into an OCDS compiled release."""
     state: Json = {}
     for release in releases:
         _merge(state, {name: value for name, value in release.items() if name not in _OF_A_RELEASE})

@@ -1,4 +1,4 @@
-"""OC4IDS: each project from its approval to its completion, with what its contracting process came to."""
+"""The OC4IDS export: each project from approval to completion, with a summary of its procurement."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ STATUS = {
     "terminated": "cancelled",
 }
 NATURE = {"works": "construction"}
-"""Other kinds have no word in the standard."""
+"""OC4IDS has no code for the other project kinds."""
 
 
 def projects(data: Dataset) -> bytes | None:
-    """The project package; none while no project was funded, since the standard knows no empty package."""
+    """Return the OC4IDS project package as JSON, or None if no project is funded (empty packages are invalid)."""
     lives = [life for life in data.lives.values() if data.is_mine(life.code) and life.approved is not None]
     if not lives:
         return None
@@ -93,7 +93,7 @@ def _project(data: Dataset, life: ProjectHistory) -> Json:
 
 
 def _full(value: Json) -> Json:
-    """Without what is not known: the standard takes no empty texts and lists."""
+    """Return the dict without its empty values, which OC4IDS does not allow."""
     return {name: one for name, one in value.items() if one not in (None, "", [], {})}
 
 
@@ -135,7 +135,7 @@ def _completion(data: Dataset, life: ProjectHistory) -> Json | None:
 
 
 def _final_value(data: Dataset, life: ProjectHistory, settled: Mapping[str, Any]) -> Json | None:
-    """All that the work costs, paid or not, but no advance that is owed back; not known where that is withheld."""
+    """Return a project's final cost, paid or not, excluding advances owed back; None if the account is redacted."""
     if life.exact and not settled:
         return None
     owed = settled.get("owed", 0) if life.exact else 0

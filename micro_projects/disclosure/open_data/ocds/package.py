@@ -1,4 +1,4 @@
-"""The OCDS files: all releases of a cycle in one package, and a record of each project."""
+"""The OCDS files of a cycle: the release package and the record package."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ from micro_projects.disclosure.open_data.tables.writing import instant
 BIDS = (
     "https://raw.githubusercontent.com/open-contracting-extensions/ocds_bid_extension/v1.1.5/extension.json"
 )
-"""OCDS itself has no place for what each firm quoted."""
+"""The OCDS extension for each bidder's quotation."""
 SOURCES = (
     "https://raw.githubusercontent.com/open-contracting-extensions/ocds_budget_breakdown_extension/master/"
     "extension.json"
 )
-"""Nor for who paid how much of a budget."""
+"""The OCDS extension for a budget's funding sources."""
 
 
 def head(uri: str, base: str, publisher: str, newest: datetime) -> dict[str, Any]:
-    """What a package says before its releases."""
+    """Return the metadata fields of an OCDS package."""
     return {
         "uri": uri,
         "version": "1.1",
@@ -42,7 +42,7 @@ def _package(data: Dataset, name: str) -> dict[str, Any]:
 
 
 def releases(data: Dataset) -> bytes | None:
-    """The release package; none while there is no release, since the standard knows no empty package."""
+    """Return a cycle's OCDS release package as JSON, or None if there are no releases (empty packages are invalid)."""
     every = [release for _ocid, made in ocds_releases.every(data) for release in made]
     if not every:
         return None
@@ -50,7 +50,7 @@ def releases(data: Dataset) -> bytes | None:
 
 
 def records(data: Dataset) -> bytes | None:
-    """The record package: each project's releases and what they add up to; none while there is none."""
+    """Return a cycle's OCDS record package as JSON, one record per project, or None if there are no releases."""
     every = [
         {"ocid": ocid, "releases": made, "compiledRelease": ocds_merge.compiled(made)}
         for ocid, made in ocds_releases.every(data)

@@ -1,7 +1,7 @@
-"""The building blocks of OCDS and OC4IDS: identifiers, organisations, documents.
+"""Building blocks for OCDS and OC4IDS: identifiers, organisations and documents.
 
-Identifiers are made of our codes only, so that the same project has the same ones for ever. Both standards ask for
-a prefix registered with the Open Contracting Partnership; until a publisher has one, ours says that it has not.
+Identifiers derive only from our codes, so they never change. Both standards require a prefix registered with the
+Open Contracting Partnership; the default prefix says that it is unregistered.
 """
 
 from __future__ import annotations
@@ -16,51 +16,51 @@ from micro_projects.disclosure.open_data.tables.writing import amount, instant
 OCID_PREFIX = "ocds-unregistered"
 OC4IDS_PREFIX = "oc4ids-unregistered"
 FIRMS = "CN-SAIC"
-"""The register unified social credit codes come from, as org-id.guide calls it."""
+"""The org-id.guide scheme for unified social credit codes."""
 OFFICES = "CN-PLACE"
-"""Our own codes of places: no register of theirs is known to org-id.guide."""
+"""Our own scheme for area codes, since org-id.guide lists none."""
 CATEGORIES = {"works": "works", "goods": "goods", "service": "services"}
 
 Json = dict[str, Any]
 
 
 def ocid(code: str) -> str:
-    """A project's contracting process: its whole procurement, also when the contractor is replaced."""
+    """Return a project's OCDS contracting process id, which stays the same if the contractor is replaced."""
     return f"{OCID_PREFIX}-{code}"
 
 
 def project_id(code: str) -> str:
-    """The project of OC4IDS."""
+    """Return a project's OC4IDS identifier."""
     return f"{OC4IDS_PREFIX}-{code}"
 
 
 def release_id(told: Disclosure) -> str:
-    """A release is one entry of the log."""
+    """Return the id of the OCDS release made from a log entry."""
     return f"{ocid(told.about)}-{told.id}"
 
 
 def contract_id(life: ProjectHistory, contract: Contract) -> str:
-    """``FT-LH-2025-001-C1``: the first contract of a project."""
+    """Return a contract's OCDS id, such as `FT-LH-2025-001-C1` for a project's first."""
     return f"{life.code}-C{contract.number}"
 
 
 def award_id(life: ProjectHistory, number: int) -> str:
-    """``FT-LH-2025-001-A1``."""
+    """Return an award's OCDS id, such as `FT-LH-2025-001-A1`."""
     return f"{life.code}-A{number}"
 
 
 def tender_id(life: ProjectHistory) -> str:
-    """``FT-LH-2025-001-T``: every invitation of a project is the same tender, amended."""
+    """Return a project's OCDS tender id, such as `FT-LH-2025-001-T`. Later invitations amend the same tender."""
     return f"{life.code}-T"
 
 
 def office(where: Where) -> Json:
-    """The sub-district's office, which invites, contracts and pays, as a reference."""
+    """Return an OCDS organisation reference to the sub-district office, which is the buyer and payer."""
     return {"id": f"{OFFICES}-{where.office}", "name": where.office_name}
 
 
 def office_party(where: Where) -> Json:
-    """The same as a party."""
+    """Return the OCDS party object for the sub-district office."""
     return {
         **office(where),
         "identifier": {"scheme": OFFICES, "id": where.office, "legalName": where.office_name},
@@ -69,20 +69,23 @@ def office_party(where: Where) -> Json:
 
 
 def firm(told: dict[str, str]) -> Json:
-    """A firm as a reference."""
+    """Return an OCDS organisation reference to a contractor, given its credit code and name."""
     code = told["credit_code"]
     return {"id": f"{FIRMS}-{code}", "name": told.get("name") or code}
 
 
 def firm_party(told: dict[str, str], *roles: str) -> Json:
-    """A firm as a party."""
+    """Return the OCDS party object for a contractor with these roles."""
     reference = firm(told)
     identifier = {"scheme": FIRMS, "id": told["credit_code"], "legalName": reference["name"]}
     return {**reference, "identifier": identifier, "roles": list(roles)}
 
 
 def budget(where: Where, life: ProjectHistory, role: str) -> tuple[int, list[Json], list[Json]]:
-    """All money set aside for a project; by source where others than the public pay too, and those as parties."""
+    """Return a project's total budget in fen, its breakdown by source, and the funders as parties with `role`.
+
+    Both lists are empty if the project has only public money.
+    """
     whole = life.public_fen + life.contributed_fen
     if not life.contributions:
         return whole, [], []
@@ -97,7 +100,7 @@ def budget(where: Where, life: ProjectHistory, role: str) -> tuple[int, list[Jso
 
 
 def transaction(where: Where, made: Transaction) -> Json:
-    """Money to a firm; below zero is, as in the standard, a refund or a correction."""
+    """Return the OCDS transaction for a payment to a contractor. A negative value is a refund or correction."""
     return {
         "id": made.seen.id,
         "source": page(where, made.seen),
@@ -109,12 +112,12 @@ def transaction(where: Where, made: Transaction) -> Json:
 
 
 def page(where: Where, told: Disclosure) -> str:
-    """The page of a disclosure."""
+    """Return the URL of a log entry's page."""
     return f"{where.base}/disclosures/{told.log}/{told.index}"
 
 
 def document(where: Where, told: Disclosure, kind: str, title: str) -> Json:
-    """A disclosure as a document; `kind` is a word of OCDS's list of document types."""
+    """Return an OCDS document object for a log entry; `kind` is an OCDS document type."""
     return {
         "id": told.id,
         "documentType": kind,

@@ -1,4 +1,4 @@
-"""OCDS releases: one per disclosure that changes what is known of a procurement; of its contract, see beside."""
+"""OCDS releases, one per log entry that changes a procurement. See `contract_releases` for the contract stage."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Json = dict[str, Any]
 
 
 def of_project(data: Dataset, code: str) -> list[Json]:
-    """A project's releases, in the order of the log; each says what its disclosure said and no more."""
+    """Return a project's OCDS releases in log order, cached on `data`. Each contains only its entry's information."""
     if code not in data.releases:
         data.releases[code] = _made(data, code)
     return data.releases[code]
@@ -37,7 +37,7 @@ def _made(data: Dataset, code: str) -> list[Json]:
 
 
 def _keep_roles(parties: list[Json], known: dict[str, list[str]]) -> None:
-    """A later release replaces a party's roles when the standard merges them: it says the earlier ones, too."""
+    """Add each party's earlier roles from `known`, because OCDS merging replaces the list of roles."""
     for party in parties:
         party["roles"] = known[party["id"]] = list(
             dict.fromkeys([*known.get(party["id"], []), *party["roles"]])
@@ -101,7 +101,7 @@ def _tender(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None
 
 
 def _full(value: Json) -> Json:
-    """Without what is not known."""
+    """Return the dict without its None and empty string values."""
     return {name: one for name, one in value.items() if one not in (None, "")}
 
 
@@ -121,7 +121,7 @@ def _opened(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
     tender = {
         "id": parts.tender_id(life),
         "status": "complete" if quoted else "unsuccessful",
-        # every invitation amends the same tender, whose tenderers add up
+        # every invitation amends the same tender, so tenderers accumulate
         "numberOfTenderers": len({q["contractor"] for one in life.invitations for q in one.quotations}),
         "tenderers": [parts.firm(one) for one in firms],
     }
@@ -138,12 +138,15 @@ def _quoting(quoted: Json) -> dict[str, str]:
 
 
 def _void(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
-    """What was quoted counts no more; another invitation makes the tender active again."""
+    """Return a release that cancels the tender. A new invitation reactivates it."""
     return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(life), "status": "cancelled"}}
 
 
 def _varied(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Before there is a contract more money amends the budget, and other content voids what was quoted."""
+    """Return the release for a variation, or None.
+
+    It amends a running contract. Without one, extra money amends the budget and a scope change cancels the tender.
+    """
     if life.running is not None:
         return ocds_contract_releases.amendment(where, life, told)
     made = _planning(where, life, told) if told.facts.get("fen") else None
@@ -198,13 +201,13 @@ def _award_fell(where: Where, life: ProjectHistory, told: Disclosure) -> Json | 
 
 
 def _terminated(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """The contract in force ends; without one the procurement does."""
+    """Return the release for a project's termination: it ends the running contract, or else the award and tender."""
     ended = ocds_contract_releases.ended(where, life, told)
     return ended or _both(_award_fell(where, life, told), _void(where, life, told))
 
 
 def _struck(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """A contribution leaves the budget; a repayment is taken back by a transaction."""
+    """Return the release for a reversed ledger entry: a budget update for a contribution, otherwise a transaction."""
     if any(posting["from"] == "committed" for posting in told.facts.get("postings", ())):
         return _planning(where, life, told)
     return ocds_contract_releases.MAKERS["money.reclaim"](where, life, told)
@@ -229,7 +232,7 @@ MAKERS: dict[str, Maker] = {
 
 
 def every(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
-    """Each project's ocid with its releases."""
+    """Yield (ocid, releases) for each project in the dataset that has OCDS releases."""
     for code in data.lives:
         if data.is_mine(code) and (releases := of_project(data, code)):
             yield parts.ocid(code), releases

@@ -1,8 +1,7 @@
-"""Cells of a CSV that no spreadsheet takes for a formula, and the way back.
+"""Reversible escaping of CSV cells against spreadsheet formula injection.
 
-A cell of text that a spreadsheet could read as a formula, or as a number that it would write otherwise, begins with
-one apostrophe more than was written; so does one that begins with an apostrophe itself. Taking exactly one
-leading apostrophe away gives back what was written.
+Text that a spreadsheet could treat as a formula or reformat as a number gets a leading apostrophe, as does text
+that already starts with one. Removing exactly one restores the original.
 """
 
 from __future__ import annotations
@@ -12,19 +11,21 @@ import unicodedata
 
 MARK = "'"
 FORMULA = frozenset("=+-@＝＋－＠﹦﹢﹣﹫|%")
-"""What spreadsheets, or the keyboards and imports around them, begin formulas and commands with."""
+"""Leading characters that spreadsheets, input methods or importers may treat as a formula or command."""
 _LONG = re.compile(r"0[0-9]+|[0-9]{12,}|[0-9]+[Ee][0-9]+")
-"""Of an invoice or a credit code a spreadsheet would show 1.44E+17, and forget its last digits or its first noughts."""
+"""Digit strings that a spreadsheet would corrupt, such as invoice numbers shown as 1.44E+17 or without leading
+zeros.
+"""
 _BREAKS = frozenset("\t\r\n\x0b\x0c\x85\u2028\u2029")
 
 
 def harmless(cell: str) -> str:
-    """`cell` as it is written: marked when its first sign could start a formula, or a number would be told wrongly."""
+    """Return `cell` with a leading apostrophe if a spreadsheet could run it as a formula or corrupt its digits."""
     return MARK + cell if _dangerous(cell) or _LONG.fullmatch(cell) else cell
 
 
 def restored(cell: str) -> str:
-    """What was written, from what `harmless` made of it."""
+    """Undo `harmless` by removing one leading apostrophe from a CSV cell."""
     return cell.removeprefix(MARK)
 
 
@@ -34,6 +35,6 @@ def _dangerous(cell: str) -> bool:
     if cell[0] == MARK or cell[0] in _BREAKS:
         return True
     seen = cell.lstrip()
-    while seen and unicodedata.category(seen[0]) in ("Cf", "Cc", "Zs", "Mn"):  # signs that do not show
+    while seen and unicodedata.category(seen[0]) in ("Cf", "Cc", "Zs", "Mn"):  # skip invisible characters
         seen = seen[1:].lstrip()
     return bool(seen) and seen[0] in FORMULA

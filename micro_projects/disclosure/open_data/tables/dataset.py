@@ -1,4 +1,4 @@
-"""A cycle's disclosures put in order: texts, projects' lives, firms. Pure: the same in, the same out."""
+"""A pure, indexed view of a cycle's log entries, with proposal texts and project histories."""
 
 from __future__ import annotations
 
@@ -15,58 +15,62 @@ from micro_projects.disclosure.open_data.tables.writing import local_day
 
 @dataclass(frozen=True)
 class Dataset:
-    """What every file of a cycle is made from; `told` is in the order of the log."""
+    """The input for all of a cycle's data files. `told` holds the log entries in log order.
+
+    The keyword-only flags, oldest first, reproduce the mistakes of earlier releases so that their bundles still
+    verify.
+    """
 
     where: Where
     told: Sequence[Disclosure]
     only: str = ""
-    """A project's code when the files are about that project alone."""
+    """A project's code if the files cover only that project."""
     earlier: bool = field(default=False, kw_only=True)
-    """Read as earlier versions read the log, mistakes included: only to compare their bundles."""
+    """Read the log as the earliest releases did."""
     firms_mixed: bool = field(default=False, kw_only=True)
-    """As the versions after those: a new firm had the progress of the one before, and advances were told by size."""
+    """Legacy reading: a new contractor inherited its predecessor's progress, and advances were matched by amount."""
     rough: bool = field(default=False, kw_only=True)
-    """As the versions after those: blind to moved days, supplements, which invitation won, and withheld facts."""
+    """Legacy reading: moved due dates, supplements, the winning invitation and redacted facts were ignored."""
     only_counted: bool = field(default=False, kw_only=True)
-    """As the versions after those: a round that the council resolved had no result."""
+    """Legacy reading: a round resolved by the council had no result."""
     with_advances: bool = field(default=False, kw_only=True)
-    """As the versions after those: a final value held what replaced firms owed back."""
+    """Legacy reading: a final value included what replaced contractors owed back."""
     undone_stands: bool = field(default=False, kw_only=True)
-    """As the versions after those: what was undone or put off still stood, and `overdue` knew less."""
+    """Legacy reading: undone or postponed steps still counted, and the `overdue` table had less detail."""
     as_frozen: bool = field(default=False, kw_only=True)
-    """As the versions after those: a round that was left to the council was the residents' until its notice."""
+    """Legacy reading: a round passed to the council counted as a resident vote until its notice."""
     first_box: bool = field(default=False, kw_only=True)
-    """As the versions after those: a letter box stayed emptied when its notice was made longer."""
+    """Legacy reading: a letter box check still counted after the notice was extended."""
 
     @property
     def undoes(self) -> bool:
-        """Whether it is read as the versions since `undone_stands` read it."""
+        """Return whether undone steps are honoured, as in all releases after the `undone_stands` reading."""
         return self.exact and not (self.only_counted or self.with_advances or self.undone_stands)
 
     @property
     def exact(self) -> bool:
-        """Whether it is read as the versions since `rough` read it."""
+        """Return whether the log is read as in the releases after the `rough` reading."""
         return not (self.earlier or self.firms_mixed or self.rough)
 
     @cached_property
     def newest(self) -> datetime:
-        """When the newest disclosure was made: the data's own time, never the clock's."""
+        """Return the time of the newest entry (the epoch if none). Files use this instead of the current time."""
         return max((d.at for d in self.told), default=datetime.fromtimestamp(0, UTC))
 
     @property
     def as_of(self) -> date:
-        """The local day of it."""
+        """Return the local date of the newest entry."""
         return local_day(self.newest)
 
     @cached_property
     def texts(self) -> dict[str, dict[str, Any]]:
-        """Each proposal's text as last disclosed, by code."""
+        """Return each proposal's latest published text fields, by code."""
         found: dict[str, dict[str, Any]] = {}
         for told in self.told:
             if told.kind in ("notice.D1", "notice.D2"):
                 for row in told.facts.get("proposals", ()):
                     found.setdefault(row["proposal"], {}).update(row.get("text") or {})
-            elif told.kind == "notice.E8" and "kind" in told.facts:  # earlier entries do not say it
+            elif told.kind == "notice.E8" and "kind" in told.facts:  # older entries lack these facts
                 found[told.facts["proposal"]] = {
                     key: told.facts.get(key) for key in ("kind", "location", "wish")
                 }
@@ -74,7 +78,7 @@ class Dataset:
 
     @cached_property
     def lives(self) -> dict[str, ProjectHistory]:
-        """Each project that was ever funded, by code, in the order it was."""
+        """Return each project's history, replayed from its entries, by code in order of first appearance."""
         found: dict[str, ProjectHistory] = {}
         for told in self.told:
             if told.about_kind == "project":
@@ -84,7 +88,7 @@ class Dataset:
         return found
 
     def born(self, code: str) -> ProjectHistory:
-        """A project before anything is known of it but what was proposed."""
+        """Return an empty history for a project, with the title, kind and location from its proposal."""
         text = self.texts.get(code, {})
         title = text.get("title") or self._titles.get(code, "")
         kind, location = text.get("kind", ""), text.get("location", "")
@@ -106,7 +110,7 @@ class Dataset:
 
     @cached_property
     def _titles(self) -> dict[str, str]:
-        """What sentences call each proposal: where its text is not in D1 or D2."""
+        """Return proposal titles by code from entry summaries, for proposals whose text is not in D1 or D2."""
         return {d.about: d.named["title"] for d in reversed(self.told) if "title" in d.named}
 
     @cached_property
@@ -118,7 +122,7 @@ class Dataset:
         return found
 
     def of_notice(self, code: str, *kinds: str) -> list[Disclosure]:
-        """The disclosures of some kinds about one notice."""
+        """Return the entries of these kinds about the notice `code`, in log order."""
         return [told for told in self._by_notice.get(code, ()) if told.kind in kinds]
 
     @cached_property
@@ -129,15 +133,15 @@ class Dataset:
         return places
 
     def of(self, *kinds: str) -> list[Disclosure]:
-        """The disclosures of some kinds, in the order of the log."""
+        """Return the entries of these kinds, in log order."""
         places = sorted(place for kind in kinds for place in self._by_kind.get(kind, ()))
         return [self.told[place] for place in places]
 
     @cached_property
     def releases(self) -> dict[str, list[dict[str, Any]]]:
-        """Where `ocds.releases` keeps a project's releases, by code: three files are made of them."""
+        """Return the cache of OCDS releases by project code, which `ocds.releases` fills and three files share."""
         return {}
 
     def is_mine(self, code: str) -> bool:
-        """Whether something belongs in the files: all of it, or what is about the one project."""
+        """Return whether `code` belongs in the files: always, unless the dataset is limited to another project."""
         return not self.only or code == self.only

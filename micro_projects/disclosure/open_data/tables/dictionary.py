@@ -1,4 +1,4 @@
-"""The data dictionary: every table and column, read from dictionary.toml, where it is written once."""
+"""The data dictionary of all tables and columns, loaded from `dictionary.toml`."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from pathlib import Path
 FILE = Path(__file__).with_name("dictionary.toml")
 TYPES = ("code", "text", "integer", "percent", "money", "day", "instant", "boolean", "hash", "url")
 UNITS = {"money": "CNY", "percent": "%", "instant": "UTC+08:00"}
-"""What a type is counted in; days and counts need no word."""
+"""The unit of each column type that has one."""
 
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """One column: what it holds, in both languages, and the disclosure it comes from."""
+    """A column's name, type, Chinese and English descriptions, and the log entry kind it comes from."""
 
     name: str
     type: str
@@ -25,18 +25,18 @@ class Column:
 
     @property
     def heading(self) -> str:
-        """The Chinese meaning up to its first explanation: what stands above the column."""
+        """Return the column's Chinese heading: its description up to the first punctuation mark."""
         return re.split("[：；，。（(]", self.zh)[0]
 
     @property
     def unit(self) -> str:
-        """``CNY``, ``%``, or nothing."""
+        """Return the column's unit, such as `CNY` or `%`, or an empty string."""
         return UNITS.get(self.type, "")
 
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """One table of open data, the same as CSV and as JSON."""
+    """The definition of an open data table, shared by its CSV and JSON forms."""
 
     name: str
     zh: str
@@ -47,7 +47,7 @@ class Table:
 
     @property
     def names(self) -> list[str]:
-        """Its columns' names in order."""
+        """Return the table's column names in order."""
         return [column.name for column in self.columns]
 
 
@@ -68,4 +68,4 @@ def _read() -> dict[str, Table]:
 
 
 TABLES = _read()
-"""Every table by name, in the order pages list them."""
+"""All tables by name, in display order."""

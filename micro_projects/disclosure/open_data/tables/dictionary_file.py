@@ -1,4 +1,4 @@
-"""The data dictionary as a file: one line per column, or one object per table."""
+"""The data dictionary as downloadable CSV and JSON."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HEADINGS = ("table", "column", "type", "unit", "meaning_zh", "meaning_en", "sour
 
 
 def as_csv() -> bytes:
-    """One line per column of every table."""
+    """Return the data dictionary as CSV, one row per table column."""
     out = io.StringIO(newline="")
     writer = csv.writer(out, lineterminator="\r\n")
     writer.writerow(HEADINGS)
@@ -26,7 +26,7 @@ def as_csv() -> bytes:
 
 
 def as_object() -> bytes:
-    """One object per table."""
+    """Return the data dictionary as JSON, one object per table."""
     return as_json(
         {
             "license": LICENCE.url,

@@ -1,4 +1,4 @@
-"""What open data is made from: the disclosures of one cycle, as the public log has them. Nothing else is read."""
+"""The input types for open data: public log entries and the cycle they belong to."""
 
 from __future__ import annotations
 
@@ -8,39 +8,39 @@ from datetime import datetime
 from typing import Any
 
 ATTACHED = ("records.pb", "records.csv", "result.json", "round.json")
-"""Parts of a disclosure that are files of a round."""
+"""The names of entry parts that are a voting round's files."""
 
 
 @dataclass(frozen=True, slots=True)
 class Disclosure:
-    """One entry of the log with what is still to be read of it; a withheld part is empty."""
+    """A log entry as read for open data. Redacted parts are empty."""
 
     log: str
     index: int
     at: datetime
     kind: str
     about_kind: str
-    """``cycle``, ``proposal``, ``project``, ``session``, ``round``."""
+    """The subject's kind: `cycle`, `proposal`, `project`, `session` or `round`."""
     about: str
-    """Its code; of a notice's entry the code of what the notice is filed under."""
+    """The subject's code; for a notice, the code of its owner."""
     text: str = ""
-    """The binding Chinese sentence."""
+    """The binding Chinese summary."""
     facts: Mapping[str, Any] = field(default_factory=dict)
     named: Mapping[str, Any] = field(default_factory=dict)
-    """What fills the sentence; empty when the sentence is withheld."""
+    """The summary's message arguments; empty if the summary is redacted."""
     supersedes: int | None = None
     files: Mapping[str, bytes] = field(default_factory=dict)
-    """The result of a round as it was attached to D3, by part: `ATTACHED`."""
+    """The round files attached to a D3 notice, by part name (see `ATTACHED`)."""
 
     @property
     def id(self) -> str:
-        """``QH-17``: its place in the log."""
+        """Return the entry's log code and index, such as `QH-17`."""
         return f"{self.log}-{self.index}"
 
 
 @dataclass(frozen=True, slots=True)
 class Where:
-    """Whose data it is and where it is served from. `office` is the sub-district's, which buys and pays."""
+    """A dataset's community, year and base URL. `office` is the sub-district office, which buys and pays."""
 
     place: str
     name: str
@@ -49,9 +49,9 @@ class Where:
     office_name: str
     year: int
     base: str
-    """``https://host``, without a slash at the end."""
+    """The base URL, such as `https://host`, without a trailing slash."""
 
     @property
     def folder(self) -> str:
-        """The address all files of the cycle stand under."""
+        """Return the URL prefix of the cycle's data files."""
         return f"{self.base}/open-data/{self.place}/{self.year}"

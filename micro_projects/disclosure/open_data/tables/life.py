@@ -1,4 +1,4 @@
-"""A project's life as the log tells it: each disclosure changes what is known, in the order of the log."""
+"""Reconstruct a project's history by replaying its log entries in order."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.disclosure.open_data.tables.life_parts import (
 
 @dataclass
 class ProjectHistory:
-    """What is known of one project."""
+    """The state of one project, built up from its log entries."""
 
     code: str
     title: str = ""
@@ -39,7 +39,7 @@ class ProjectHistory:
     """Public money added before there was a contract."""
     contributions: dict[int, Contribution] = field(default_factory=dict)
     menders: dict[str, str] = field(default_factory=dict)
-    """Firms that mended in the contractor's place: credit code → name."""
+    """Companies that made repairs in the contractor's place: names by credit code."""
     invitations: list[Invitation] = field(default_factory=list)
     awards: list[Award] = field(default_factory=list)
     contracts: list[Contract] = field(default_factory=list)
@@ -55,65 +55,65 @@ class ProjectHistory:
     penalty_fen: int = 0
     seen: list[Disclosure] = field(default_factory=list)
     signed: int = field(default=0, kw_only=True)
-    """How many contracts there were, also those whose facts are withheld."""
+    """The number of contracts signed, including those whose facts are redacted."""
     owed_back_fen: int = field(default=0, kw_only=True)
-    """What replaced firms owed of their advances at the settlement."""
+    """The advances that replaced contractors still owed at the final account."""
     earlier: bool = field(default=False, kw_only=True)
-    """As `Dataset.earlier`."""
+    """See `Dataset.earlier`."""
     firms_mixed: bool = field(default=False, kw_only=True)
-    """As `Dataset.firms_mixed`."""
+    """See `Dataset.firms_mixed`."""
     exact: bool = field(default=True, kw_only=True)
-    """As `Dataset.exact`."""
+    """See `Dataset.exact`."""
     undoes: bool = field(default=True, kw_only=True)
-    """As `Dataset.undoes`."""
+    """See `Dataset.undoes`."""
     money_left: frozenset[tuple[str, datetime]] = field(default=frozenset(), kw_only=True)
-    """Project and time of each `money.replace`: a replacement that leaves no money has none."""
+    """The (project, time) of each `money.replace` entry. A replacement that leaves no money has no such entry."""
 
     @property
     def award(self) -> Award | None:
-        """The award that stands."""
+        """Return the latest award that was not cancelled, or None."""
         return next((a for a in reversed(self.awards) if a.cancelled is None), None)
 
     @property
     def contract(self) -> Contract | None:
-        """The contract signed last, ended or not, unless it is withheld."""
+        """Return the latest contract, even if ended; None if there is none or it is redacted."""
         return self.contracts[-1] if self.contracts and self.contracts[-1].number == self.signed else None
 
     @property
     def running(self) -> Contract | None:
-        """The contract in force."""
+        """Return the contract currently in force, or None."""
         return self.contract if self.contract is not None and self.contract.ended is None else None
 
     @property
     def public_fen(self) -> int:
-        """Public money set aside for it."""
+        """Return the public money committed to the project, in fen."""
         return (self.approved_fen or 0) + self.added_fen
 
     @property
     def contributed_fen(self) -> int:
-        """What partners and residents paid."""
+        """Return the total contributed by partners and residents, in fen."""
         return sum(one.fen for one in self.contributions.values())
 
     @property
     def paid_fen(self) -> int:
-        """All that left for firms, less what came back."""
+        """Return the total paid to contractors, net of refunds, in fen."""
         return sum(one.fen for one in self.transactions)
 
     @property
     def retention_fen(self) -> int:
-        """What the retention account holds."""
+        """Return the retention money still held, in fen."""
         standing = [p for p in self.payments if p.reversed is None]
         return sum(p.withheld for p in standing) - sum(
             p.paid for p in standing if p.seen.kind == "money.release_retention"
         )
 
     def take(self, told: Disclosure) -> None:
-        """Learn from one disclosure about the project; kinds that say nothing new are only remembered."""
+        """Apply one log entry to the project's state. Entries of other kinds are only appended to `seen`."""
         self.seen.append(told)
         if self.earlier and told.kind in READ_LATER:
             return
         if told.kind == "notice.E3" and self.acceptance is not None and not self.earlier:
-            return  # a correction posts the same acceptance again
+            return  # a correction reposts the same acceptance
         if step := STEPS.get(told.kind):
             step(self, told)
         became = told.facts.get("became") if told.kind == "project.moved" else STAGES.get(told.kind)
@@ -150,7 +150,7 @@ def _awarded(life: ProjectHistory, told: Disclosure) -> None:
     if "fen" not in told.facts:
         return
     firm = dict(told.facts["contractor"])
-    corrected = life.award  # an upheld objection to a fact posts the same award again
+    corrected = life.award  # an upheld factual objection reposts the same award
     if corrected is not None:
         corrected.seen, corrected.fen, corrected.firm = told, told.facts["fen"], firm
         corrected.corrected = True
@@ -167,7 +167,7 @@ def _award_fell(life: ProjectHistory, told: Disclosure) -> None:
 def _contracted(life: ProjectHistory, told: Disclosure) -> None:
     if "amount" in told.facts or life.exact:
         life.signed += 1
-        if not (life.earlier or life.firms_mixed):  # what was verified was the firm's before it
+        if not (life.earlier or life.firms_mixed):  # verified progress belonged to the previous contractor
             life.percent = None
     if "amount" not in told.facts:
         return
@@ -205,7 +205,7 @@ def _paid(life: ProjectHistory, told: Disclosure) -> None:
     issuer, contract = told.facts.get("invoice", {}).get("issuer"), life.contract
     if "contract" in told.facts:
         contract = _named(life, told)
-    elif told.facts.get("kind") != "mending" and not life.earlier:  # a replaced firm is still paid
+    elif told.facts.get("kind") != "mending" and not life.earlier:  # a replaced contractor can still be paid
         other = contract if life.signed == len(life.contracts) else None
         contract = next((c for c in reversed(life.contracts) if c.firm["credit_code"] == issuer), other)
     firm = dict(contract.firm) if contract else {"credit_code": issuer} if issuer and life.signed else {}
@@ -275,7 +275,7 @@ def _varied(life: ProjectHistory, told: Disclosure) -> None:
         left = [
             one for one in _to_do(life, life.running) if told.facts.get("milestone") in (None, one.number)
         ]
-        if len(left) == 1:  # older entries do not say which of several
+        if len(left) == 1:  # older entries do not name the milestone
             left[0].moved += days
 
 
@@ -335,7 +335,7 @@ def _reclaimed(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _struck(life: ProjectHistory, told: Disclosure) -> None:
-    """Only what was counted is taken back."""
+    """Undo the contributions and transactions recorded for the ledger entries that `told` reverses."""
     numbers = told.facts.get("struck", ())
     for made in life.seen:
         if not any(p["number"] in numbers for p in made.facts.get("postings", ())):

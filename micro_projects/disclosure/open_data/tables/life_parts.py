@@ -1,4 +1,4 @@
-"""What a project's life is made of: stages, invitations, awards, contracts, milestones, payments, variations."""
+"""The components of a project's history: stages, invitations, awards, contracts, payments and variations."""
 
 from __future__ import annotations
 
@@ -25,19 +25,19 @@ STAGES = {
     "money.terminate": "terminated",
     "project.terminated": "terminated",
 }
-"""The stage a disclosure brings a project to."""
+"""The project stage that each entry kind leads to."""
 READ_LATER = ("project.rectified", "project.account_drafted")
-"""Kinds that earlier versions passed over."""
+"""Entry kinds that the earliest releases ignored."""
 
 
 def voids_acceptance(told: Disclosure) -> bool:
-    """Whether it says that an objection to E3 sent the work back."""
+    """Return whether the entry records that an objection to E3 voided the project's acceptance."""
     return told.kind == "project.moved" and told.facts.get("became") in ("acceptance", "rectifying")
 
 
 @dataclass(slots=True)
 class Invitation:
-    """An invitation to quote, and what was quoted."""
+    """An invitation to quote, with the entry that opened its quotations."""
 
     number: int
     seen: Disclosure
@@ -45,23 +45,23 @@ class Invitation:
 
     @property
     def quotations(self) -> list[dict[str, Any]]:
-        """Who quoted how much, once opened."""
+        """Return the quotations received, or an empty list if they have not been opened."""
         return list(self.opened.facts.get("quotations", ())) if self.opened else []
 
 
 @dataclass(slots=True)
 class Contribution:
-    """What partners or residents paid under one agreement, beside public money."""
+    """The money that partners or residents contributed under one agreement."""
 
     number: int
     name: str
-    """As they wish to be called; empty where that was withheld."""
+    """The contributor's chosen public name; empty if redacted."""
     fen: int = 0
 
 
 @dataclass(slots=True)
 class Award:
-    """A choice put on notice (E1)."""
+    """A contract award published in an E1 notice."""
 
     number: int
     seen: Disclosure
@@ -69,32 +69,32 @@ class Award:
     firm: dict[str, str]
     cancelled: Disclosure | None = None
     invitation: int = field(default=0, kw_only=True)
-    """The number of the one whose quotation was chosen."""
+    """The number of the invitation that the winning quotation answered."""
     corrected: bool = field(default=False, kw_only=True)
 
 
 @dataclass(slots=True)
 class Milestone:
-    """A part of a contract's plan."""
+    """A contract milestone and its progress."""
 
     number: int
     plan: dict[str, Any]
     verified: Disclosure | None = None
     returned: int = 0
     moved: int = field(default=0, kw_only=True)
-    """By how many days its due day is known to have moved."""
+    """The number of days by which the due date is known to have moved."""
     dropped: bool = field(default=False, kw_only=True)
-    """Its contract ended before it was verified."""
+    """Whether its contract ended before it was verified."""
 
     @property
     def due_on(self) -> date:
-        """Its due day as moved."""
+        """Return the milestone's due date, including postponements."""
         return date.fromisoformat(self.plan["due_on"]) + timedelta(days=self.moved)
 
 
 @dataclass(slots=True)
 class Change:
-    """What changed a contract in force: a variation (``V1``), or a suspension made up for (``S1``)."""
+    """A change to a running contract: a variation (`V1`) or an extension after a suspension (`S1`)."""
 
     id: str
     seen: Disclosure
@@ -106,7 +106,7 @@ class Change:
 
 @dataclass(slots=True)
 class Contract:
-    """A contract signed, and how it was changed."""
+    """A signed contract with its milestones and changes."""
 
     number: int
     seen: Disclosure
@@ -119,53 +119,53 @@ class Contract:
 
     @property
     def fen(self) -> int:
-        """What it binds now."""
+        """Return the contract's value including changes, in fen."""
         return self.signed_fen + sum(one.fen for one in self.changes)
 
     @property
     def days(self) -> int:
-        """How many days variations and suspensions added to its end."""
+        """Return the days added to the contract by variations and suspensions."""
         return sum(one.days for one in self.changes)
 
     @property
     def ends_on(self) -> date:
-        """The last day of the contract as varied."""
+        """Return the contract's last day, including extensions."""
         return self.last_day(self.days)
 
     def last_day(self, more: int) -> date:
-        """Its last day with so many days more than signed."""
+        """Return the contract's original last day plus `more` days."""
         return date.fromisoformat(self.seen.facts["ends_on"]) + timedelta(days=more)
 
 
 @dataclass(slots=True)
 class Payment:
-    """Money that left for the contractor; `withheld` went to the retention account."""
+    """A payment to a contractor. `withheld` is the amount moved to the retention account."""
 
     seen: Disclosure
     contract: Contract | None
     firm: dict[str, str]
-    """Who was paid: the contractor, or the firm that mended in its place."""
+    """The payee: the contractor, or the company that made repairs in its place."""
     kind: str
     paid: int
     withheld: int
     reversed: Disclosure | None = None
-    """When it came back, and its invoice was free again."""
+    """The entry that reversed the payment and freed its invoice, if any."""
 
 
 @dataclass(slots=True)
 class Transaction:
-    """Money that left for a firm; below zero what came back from it."""
+    """A transfer to a contractor; negative for money returned."""
 
     seen: Disclosure
     contract: Contract | None
-    """None: its facts are withheld."""
+    """None if the contract's facts are redacted."""
     firm: dict[str, str]
     fen: int
 
 
 @dataclass(slots=True)
 class Variation:
-    """A change of a contract, from its proposal to its end."""
+    """A contract variation, from proposal to outcome."""
 
     number: int
     seen: Disclosure

@@ -1,4 +1,4 @@
-"""Rows about notices and objections: what was posted, until when, what was said against it."""
+"""Rows of the open data tables for notices and objections."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _ABOUT_NOTICES = (
 
 
 def notices(data: Dataset) -> Iterator[Row]:
-    """One row per notice, oldest first."""
+    """Yield one table row per notice, oldest first."""
     for told in posted(data):
         code = told.facts["notice"]
         mine = data.of_notice(code, *_ABOUT_NOTICES)
@@ -59,7 +59,7 @@ def notices(data: Dataset) -> Iterator[Row]:
 
 
 def _letter_box(data: Dataset, code: str) -> Disclosure | None:
-    """That the box was emptied after the end as it is now."""
+    """Return the entry confirming a notice's letter box check since its last extension, or None."""
     if data.first_box or data.as_frozen or not data.undoes:
         return next(iter(data.of_notice(code, "notice.letter_box")), None)
     told = data.of_notice(code, "notice.letter_box", "notice.extended")
@@ -67,18 +67,18 @@ def _letter_box(data: Dataset, code: str) -> Disclosure | None:
 
 
 def posted(data: Dataset) -> list[Disclosure]:
-    """The entries that are notices."""
+    """Return the dataset's entries that are public notices, oldest first."""
     return [d for d in data.told if is_notice(d) and data.is_mine(d.about)]
 
 
 def is_notice(told: Disclosure) -> bool:
-    """Whether an entry is a notice: its kind ends with the notice's own (``notice.D1``)."""
+    """Return whether an entry is a public notice, with a kind such as `notice.D1`."""
     kind = told.kind.removeprefix("notice.")
     return told.kind.startswith("notice.") and kind[:1].isupper() and "notice" in told.facts
 
 
 def ends_at(data: Dataset, told: Disclosure) -> str | None:
-    """The end of a notice's period, as last extended."""
+    """Return a notice's ISO end time, including extensions, or None if it has no period."""
     ends: str | None = (told.facts.get("period") or {}).get("ends_at")
     for longer in data.of_notice(told.facts["notice"], "notice.extended"):
         ends = longer.facts.get("ends_at") or ends
@@ -86,18 +86,18 @@ def ends_at(data: Dataset, told: Disclosure) -> str | None:
 
 
 def later(data: Dataset, told: Disclosure) -> list[Disclosure]:
-    """What changed a notice after it was posted: its end put off, the next step let go."""
+    """Return the entries that extended or released a notice."""
     return data.of_notice(told.facts["notice"], "notice.extended", "notice.released")
 
 
 def title(told: Disclosure) -> str:
-    """What a notice is called: its kind and its code."""
+    """Return a notice's Chinese title: its kind name and code."""
     kind = KINDS.get(told.kind.removeprefix("notice."))
     return f"{kind.name if kind else '公示'} {told.facts['notice']}"  # zh only
 
 
 def objections(data: Dataset) -> Iterator[Row]:
-    """One row per objection, as its newest disclosure left it."""
+    """Yield one table row per objection, in its latest published state."""
     rows: dict[str, Row] = {}
     for told in data.told:
         facts = told.facts

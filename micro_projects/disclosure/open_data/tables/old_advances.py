@@ -1,4 +1,4 @@
-"""Advances of contracts that ended: what is owed back, and whose came back where an old entry does not say it."""
+"""Advances on ended contracts: how much is owed back, and which contract an old reclaim entry refers to."""
 
 from __future__ import annotations
 
@@ -10,20 +10,26 @@ if TYPE_CHECKING:
     from micro_projects.disclosure.open_data.tables.life_parts import Contract
 
 REPLACED = "换下的承接单位"  # zh only
-"""How the sentence of `money.reclaim` calls a replaced firm; its contract's number follows, but not in the oldest."""
+"""The term for a replaced contractor in `money.reclaim` summaries.
+
+Except in the oldest, a contract number follows.
+"""
 
 
 def owing(life: ProjectHistory, told: Disclosure, back: int) -> Contract | None:
-    """The contract that its sentence names, else the ended one that owes as much."""
+    """Return the contract that a reclaim of `back` fen belongs to, for old entries without that fact.
+
+    Use the one named in the summary, else the ended one whose debt is closest, else the latest.
+    """
     ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
     named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
-    if not life.firms_mixed:  # of two that owe as much, the one that ended as the sentence says
+    if not life.firms_mixed:  # break ties by how the summary says the contract ended
         ended.sort(key=lambda one: _was_replaced(one) != (REPLACED in told.text))
     return min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
 
 
 def owed_back(life: ProjectHistory) -> int:
-    """What firms whose contracts have ended still owe; nothing where facts that tell it are withheld."""
+    """Return the unearned advances owed on ended contracts, in fen; 0 if the facts needed are redacted."""
     telling = ("project.milestone", "money.reclaim", "money.reverse")
     if not all(one.facts for one in life.seen if one.kind in telling):
         return 0
@@ -35,7 +41,7 @@ def _was_replaced(contract: Contract) -> bool:
 
 
 def _unearned(life: ProjectHistory, contract: Contract) -> int:
-    """What of its advance a firm still has beyond its verified work."""
+    """Return how much of a contract's advance the contractor holds beyond its verified work, in fen."""
     paid = sum(
         p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
     )

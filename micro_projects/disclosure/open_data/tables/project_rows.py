@@ -1,4 +1,4 @@
-"""Rows about projects: contracts, milestones, payments, quotations, variations, evaluations."""
+"""Rows of the open data tables for projects, milestones, payments, quotations, variations and evaluations."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def _lives(data: Dataset) -> list[ProjectHistory]:
 
 
 def projects(data: Dataset) -> Iterator[Row]:
-    """One row per project that was funded."""
+    """Yield one table row per funded project."""
     for life in _lives(data):
         yield _of_life(life) | _of_contract(data, life) | _of_ending(data, life)
 
@@ -61,7 +61,7 @@ def _of_contract(data: Dataset, life: ProjectHistory) -> Row:
         "variations_cny": yuan(contract.fen - facts["amount"]),
         "contract_now_cny": yuan(contract.fen),
         "advance_cny": yuan(facts["advance"]),
-        "retention_percent": yuan(facts.get("retention_share")),  # basis points: hundredths of a percent
+        "retention_percent": yuan(facts.get("retention_share")),  # basis points to per cent
         "signed_on": facts["signed_on"],
         "starts_on": facts["starts_on"],
         "ends_on": facts["ends_on"],
@@ -87,17 +87,23 @@ def _of_ending(data: Dataset, life: ProjectHistory) -> Row:
 
 
 def project_days_late(data: Dataset, life: ProjectHistory) -> int | None:
-    """Days from the contract's last day, as varied, to the acceptance (or to the data's own day)."""
+    """Return the days from the contract's extended end to acceptance, or to the dataset's date; at least 0.
+
+    Return None if there is no contract, or it was terminated or its contractor replaced.
+    """
     if life.contract is None or life.terminated is not None:
         return None
-    if data.exact and life.running is None and life.settlement is None:  # its firm was replaced
+    if data.exact and life.running is None and life.settlement is None:  # the contractor was replaced
         return None
     done = local_day(life.acceptance.at) if life.acceptance else data.as_of
     return max(0, (done - life.contract.ends_on).days)
 
 
 def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone: Milestone) -> int | None:
-    """Days from a milestone's due day, as moved, to its verification (or the data's own day); None when it lapsed."""
+    """Return the days from a milestone's adjusted due date to its verification or the dataset's date; at least 0.
+
+    Return None if the contract ended or the work was accepted without it being verified.
+    """
     if milestone.verified is not None:
         done = local_day(milestone.verified.at)
     elif contract.ended is not None or life.acceptance is not None:
@@ -108,7 +114,7 @@ def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone
 
 
 def milestones(data: Dataset) -> Iterator[Row]:
-    """One row per milestone of every contract, ended ones too."""
+    """Yield one table row per milestone of every contract, including ended ones."""
     for life in _lives(data):
         for contract in life.contracts:
             for milestone in contract.milestones:
@@ -128,7 +134,7 @@ def milestones(data: Dataset) -> Iterator[Row]:
 
 
 def payments(data: Dataset) -> Iterator[Row]:
-    """One row per payment, in the order they were made within each project."""
+    """Yield one table row per payment, in order within each project."""
     for life in _lives(data):
         for payment in life.payments:
             facts, contract = payment.seen.facts, payment.contract
@@ -155,7 +161,7 @@ def payments(data: Dataset) -> Iterator[Row]:
 
 
 def firms(data: Dataset) -> Iterator[Row]:
-    """One row per firm and year it was paid in, by name and year; firms keep their number when their name changes."""
+    """Yield one row of totals per contractor and payment year, sorted by name. Credit codes identify contractors."""
     names: dict[str, str] = {}
     paid: Counter[tuple[str, int]] = Counter()
     projects: defaultdict[tuple[str, int], set[str]] = defaultdict(set)
@@ -177,7 +183,7 @@ def firms(data: Dataset) -> Iterator[Row]:
 
 
 def quotations(data: Dataset) -> Iterator[Row]:
-    """One row per quotation of every opening."""
+    """Yield one table row per opened quotation."""
     for life in _lives(data):
         for invitation in life.invitations:
             awards = (one for one in life.awards if one.invitation == invitation.number or not data.exact)
@@ -198,7 +204,7 @@ def quotations(data: Dataset) -> Iterator[Row]:
 
 
 def variations(data: Dataset) -> Iterator[Row]:
-    """One row per variation."""
+    """Yield one table row per contract variation."""
     for life in _lives(data):
         for variation in life.variations:
             facts = variation.seen.facts
@@ -216,7 +222,7 @@ def variations(data: Dataset) -> Iterator[Row]:
 
 
 def evaluations(data: Dataset) -> Iterator[Row]:
-    """One row per evaluation that closed."""
+    """Yield one table row per completed project evaluation."""
     for life in _lives(data):
         for told in life.evaluations:
             yield {
@@ -233,7 +239,7 @@ def evaluations(data: Dataset) -> Iterator[Row]:
 
 
 def ledger(data: Dataset) -> Iterator[Row]:
-    """One row per posting, as its own act disclosed it; the monthly statements say the same once more."""
+    """Yield one table row per ledger entry, ignoring the monthly statements that repeat them."""
     seen = set()
     for told in data.told:
         if not told.kind.startswith("money.") or told.kind == "money.month" or not data.is_mine(told.about):

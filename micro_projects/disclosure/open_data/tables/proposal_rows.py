@@ -1,4 +1,4 @@
-"""Rows about proposals, each learnt from the disclosures that name it."""
+"""Rows of the open data table of proposals, built from the log entries that mention each."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Row = dict[str, Any]
 
 
 def proposals(data: Dataset) -> Iterator[Row]:
-    """One row per proposal named by D1 or later, in order of code."""
+    """Yield one table row per proposal published in D1 or later, sorted by code."""
     rows: dict[str, Row] = {}
     for told in data.told:
         for code, learnt in _learnt(told) if data.earlier else _news(data, told, rows):
@@ -23,7 +23,10 @@ def proposals(data: Dataset) -> Iterator[Row]:
 
 
 def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tuple[str, Row]]:
-    """Minutes and corrections come late: they say nothing of a proposal that has gone on since."""
+    """Return the (proposal code, row updates) pairs from one entry.
+
+    Minutes and corrections can be published late, so they do not update a proposal that has since moved on.
+    """
 
     def within(said: Iterable[tuple[str, Row]], *stages: str) -> list[tuple[str, Row]]:
         return [(code, row) for code, row in said if code not in rows or rows[code].get("stage") in stages]
@@ -44,7 +47,7 @@ def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tupl
     if told.kind == "notice.D1" and data.exact:
         return [(code, _screened_once(row, rows.get(code, {}))) for code, row in _screened(told)]
     if told.kind == "proposal.moved" and told.facts.get("became") == "deliberating" and data.undoes:
-        void = dict.fromkeys(("council_yes", "council_no", "council_abstain"))  # it votes anew
+        void = dict.fromkeys(("council_yes", "council_no", "council_abstain"))  # the council will vote again
         return [(code, row | void) for code, row in _learnt(told)]
     return list(_learnt(told))
 
@@ -84,7 +87,7 @@ def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _screened_once(said: Row, known: Row) -> Row:
-    """A supplement to D1 says where a proposal stands now, which may be beyond its screening."""
+    """Keep a proposal's eligible screening result when a D1 supplement reports a later stage."""
     beyond = known.get("screening") == "screened_in" and said["screening"] != "screened_out"
     return said | {"screening": "screened_in"} if beyond else said
 
@@ -106,7 +109,10 @@ def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _corrected(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """A supplement to D2 says where the proposal stands, and leaves the council's vote; a session's D2 replaces it."""
+    """Yield row updates from a D2 notice.
+
+    A supplement keeps the council's earlier vote; a session's D2 replaces it.
+    """
     for said, (code, row) in zip(told.facts.get("proposals", ()), _advanced(told), strict=True):
         anew = "vote" in said or "outcome" not in said
         kept = {name: value for name, value in row.items() if anew or not name.startswith("council_")}
@@ -114,7 +120,7 @@ def _corrected(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"}
-"""By the council's choice; what it carried is told by D2."""
+"""The proposal's stage for each council decision other than advancing it, which D2 reports."""
 
 
 def _not_advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
@@ -124,7 +130,7 @@ def _not_advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterator[tuple[str, Row]]:
-    """On the ballot again, but for the rivals of what the sub-district has decided."""
+    """Yield updates putting a voided round's proposals back on the ballot, except rivals of ones already decided."""
     lines = [p for d in data.of("round.frozen") if d.about == told.about for p in d.facts.get("projects", ())]
     decided = ("approved", "refused", "reconsidering")
     taken = {p.get("group") for p in lines if rows.get(p["code"], {}).get("stage") in decided}
@@ -135,7 +141,7 @@ def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterato
 
 def _frozen(told: Disclosure) -> Iterator[tuple[str, Row]]:
     for row in told.facts.get("projects", ()):
-        fresh = {"votes": None, "funded": None}  # a round voted again leaves nothing of the first count
+        fresh = {"votes": None, "funded": None}  # a repeated round discards the first count
         yield row["code"], {"round": told.about, "stage": "on_ballot", **fresh}
 
 
@@ -155,7 +161,7 @@ def _resolved(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _opinion(told: Disclosure) -> Row:
-    """What one opinion of the three tells; a commissioned quotation stands for feasibility as well."""
+    """Return the row updates from an expert opinion. A commissioned quotation also implies feasibility."""
     kind, words = told.facts.get("kind"), told.facts.get("explanation")
     if kind == "price":
         quoted: Row = {"feasible": True} if told.facts.get("capacity") == "quoted" else {}
@@ -177,7 +183,7 @@ def _approval(told: Disclosure) -> Row:
 
 
 def _refused_finally(told: Disclosure) -> Row:
-    """By the district's own meeting, or because the council did not ask it."""
+    """Return the row updates for a final refusal, whether by district ruling or because the council sought none."""
     ruled = _approval(told) if "meeting" in told.facts else {}
     return ruled | {"approved": False, "stage": "refused_finally"}
 

@@ -1,4 +1,4 @@
-"""Rows about sessions, rounds, overdue steps, findings, and every entry of the log."""
+"""Rows of the open data tables for sessions, voting rounds, overdue steps, findings and log entries."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _SESSION_STATES = (
 
 
 def sessions(data: Dataset) -> Iterator[Row]:
-    """One row per council session of the cycle, as last called."""
+    """Yield one table row per council session, as last announced."""
     called = {d.about: d for d in data.of("session.called")}
     minutes = {d.about: d for d in data.of("session.minutes")}
     for code, told in called.items():
@@ -63,7 +63,7 @@ _OF_DECISION = (
 
 
 def decisions(data: Dataset) -> Iterator[Row]:
-    """One row per decision in the minutes; later minutes of a session take the place of earlier ones."""
+    """Yield one table row per council decision, using each session's latest minutes."""
     for code, told in {d.about: d for d in data.of("session.minutes")}.items():
         for decided in told.facts.get("decided", ()):
             if data.is_mine(decided.get("code") or ""):
@@ -72,7 +72,7 @@ def decisions(data: Dataset) -> Iterator[Row]:
 
 
 def rounds(data: Dataset) -> Iterator[Row]:
-    """One row per round; what was counted only where the log says so after its closing."""
+    """Yield one table row per voting round, with tally figures only if they were published after it closed."""
     for told in data.of("round.frozen"):
         if data.only:
             continue
@@ -99,7 +99,7 @@ def rounds(data: Dataset) -> Iterator[Row]:
 
 
 def _adopted(data: Dataset, mine: dict[str, Disclosure]) -> Row:
-    """The result of a round that the council resolved: no count tells it."""
+    """Return the result columns from a round's adoption entry, which cover council-resolved rounds with no tally."""
     told = mine.get("round.adopted")
     if told is None or data.only_counted or not data.exact:
         return {}
@@ -131,7 +131,7 @@ def _after_closing(data: Dataset, code: str, mine: dict[str, Disclosure]) -> Row
 
 
 def results(data: Dataset) -> Iterator[Row]:
-    """One row per project of every counted round, first rank first; a round counted again by its last count."""
+    """Yield one table row per project in each round's latest tally, in rank order."""
     frozen = {d.about: d for d in data.of("round.frozen")}
     void = {d.about for d in data.of("round.voided")}
     for code, told in {d.about: d for d in data.of("round.counted")}.items():
@@ -155,7 +155,7 @@ def results(data: Dataset) -> Iterator[Row]:
 
 
 def overdue(data: Dataset) -> Iterator[Row]:
-    """One row per disclosure that something was overdue."""
+    """Yield one table row per log entry that reports a missed deadline."""
     endings = ("overdue", "keepers_late") if data.undoes else ("overdue",)
     for told in data.told:
         if told.kind.endswith(endings) and data.is_mine(told.about):
@@ -179,7 +179,7 @@ def overdue(data: Dataset) -> Iterator[Row]:
 
 
 def findings(data: Dataset) -> Iterator[Row]:
-    """One row per finding, as its newest disclosure left it."""
+    """Yield one table row per finding, in its latest published state."""
     rows: dict[str, Row] = {}
     for told in data.told:
         if told.kind.startswith("finding.") and "finding" in told.facts and data.is_mine(told.about):
@@ -196,7 +196,7 @@ def findings(data: Dataset) -> Iterator[Row]:
 
 
 def disclosures(data: Dataset) -> Iterator[Row]:
-    """One row per entry of the log about the cycle."""
+    """Yield one table row per log entry in the dataset."""
     for told in data.told:
         if data.is_mine(told.about):
             yield {
