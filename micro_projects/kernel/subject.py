@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 
 class Subject(NamedTuple):
-    """`kind` is a word of docs/words.md (``proposal``, ``project`` …), `id` the row's key."""
+    """`kind` is a word of docs/reference/glossary.md (``proposal``, ``project`` …), `id` the row's key."""
 
     kind: str
     id: int

@@ -1,4 +1,4 @@
-"""Files are named for their purpose, and the words of docs/words.md are one each."""
+"""Files are named for their purpose, and the glossary defines each term once."""
 
 import re
 
@@ -29,9 +29,8 @@ def test_no_file_is_named_for_nothing() -> None:
 
 
 def test_each_word_means_one_thing() -> None:
-    pages = "".join(page.read_text() for page in (ROOT / "docs").glob("words*.md"))
-    rows = re.findall(r"^\| ([a-z_, ]+) \|", pages, re.M)
-    words = [word.strip() for row in rows for word in row.split(",") if word.strip() != "code"]
+    page = (ROOT / "docs" / "reference" / "glossary.md").read_text()
+    words = [word for cell in re.findall(r"^\| (`.+?) \|", page, re.M) for word in re.findall(r"\w+", cell)]
     assert len(words) > 80
     assert sorted(words) == sorted(set(words))
 
