@@ -1,4 +1,4 @@
-"""Who may do what with rounds and ballots."""
+"""Permissions for rounds and ballots."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 

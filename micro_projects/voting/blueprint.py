@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The voting blueprint. Its routes are in the ``*views.py`` files under this package."""
 
 from flask import Blueprint
 

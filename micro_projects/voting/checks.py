@@ -1,4 +1,4 @@
-"""Invariants 3 to 6 of rounds on the data. Statements grow with the number of rounds, never with ballots."""
+"""Check invariants 3 to 6 against stored rounds. The query count grows with rounds, never with ballots."""
 
 from __future__ import annotations
 
@@ -33,16 +33,18 @@ from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundProj
 
 TEXT, ONE_BALLOT, RECOUNT, SECRECY = "3 text", "4 one ballot", "5 recount", "6 secrecy"
 IN_A_RECORD = {"choices", "points", "receipt"}
-"""All that a cast-vote record may say."""
+"""The only keys a cast-vote record may contain."""
 OF_GROUPS = ("ballot.group", "ballot.ungroup")
-"""Acts about what stands on the ballot: nobody's vote."""
+"""Audit actions that concern the ballot's project list, not anyone's vote."""
 
 
-# -- 3 ---------------------------------------------------------------------------------------------------
+# Invariant 3: text
 
 
 def texts() -> Iterator[Finding]:
-    """The text on the newest ballot is the proposal's text in force (which D2 and D3 showed: proposals)."""
+    """Report proposals whose text on their latest ballot is not the current version (the one disclosed in D2 and
+    D3).
+    """
     newest = (
         select(func.max(RoundProject.round_id))
         .where(RoundProject.proposal_id == Proposal.id)
@@ -66,11 +68,11 @@ def texts() -> Iterator[Finding]:
         yield Finding(TEXT, f"proposal {code}: another text stood on the ballot")
 
 
-# -- 4 ---------------------------------------------------------------------------------------------------
+# Invariant 4: one voter, one ballot
 
 
 def one_ballot() -> Iterator[Finding]:
-    """One voter, one ballot: roll, ballots and records agree, and so do the marks' roots."""
+    """Report rounds whose roll size, ballot count, records or mark root disagree, and people on a roll twice."""
     voters, cast = _counted(RoundVoter) + Counter(enrolment.waiting()), _counted(CastVoteRecord)
     for round_, code in _rounds():
         if round_.imported:
@@ -100,7 +102,7 @@ def one_ballot() -> Iterator[Finding]:
 
 
 def _mark_root(round_: Round) -> bytes:
-    """The root of what is kept, figured here once more."""
+    """Recompute the Merkle root of the round's stored roll marks."""
     salted = sorted(
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).digest()
         for entry, channel, salt in queries.marks_for_root(round_.id)
@@ -118,11 +120,11 @@ def _rounds() -> list[tuple[Round, str]]:
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
-# -- 5 ---------------------------------------------------------------------------------------------------
+# Invariant 5: recount
 
 
 def recount() -> Iterator[Finding]:
-    """Tally, allocation and what was published are what counting the records again gives."""
+    """Recount every counted round and report differences from the stored tally, allocation and published result."""
     published = _published()
     for round_, code in _rounds():
         if round_.state not in rules.COUNTED or round_.ballots is None:
@@ -157,7 +159,7 @@ def _published() -> dict[int, list[Any]]:
 
 
 def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
-    """Round, instant and facts of every entry of that kind; None for facts that are withheld."""
+    """Yield (round id, time, facts) for each log entry of this kind; facts is None if redacted."""
     query = (
         select(LogEntry.subject_id, LogEntry.issued_at, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -168,11 +170,11 @@ def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
         try:
             yield round_id, at, None if body is None else canonical.load(body)
         except ValueError:
-            continue  # changed bytes are invariant 12's to name
+            continue  # Tampered bytes are reported by the check of invariant 12.
 
 
 def roots() -> Iterator[Finding]:
-    """Both roots stood in the log before anything was opened."""
+    """Report rounds whose mark root and sealed-ballot root were not in the log before the ballots were decrypted."""
     logged = {round_id: (at, facts) for round_id, at, facts in _said("round.closed")}
     for round_, code in _rounds():
         if round_.imported or round_.opened_at is None:
@@ -185,11 +187,13 @@ def roots() -> Iterator[Finding]:
             yield Finding(RECOUNT, f"round {code}: opened before its roots stood in the log")
 
 
-# -- 6 ---------------------------------------------------------------------------------------------------
+# Invariant 6: ballot secrecy
 
 
 def keys() -> Iterator[Finding]:
-    """After opening there is no sealed ballot; after the key was destroyed there is no key; until then there is."""
+    """Report sealed ballots left after decryption, destroyed keys that still exist, and running rounds with a lost
+    key.
+    """
     sealed = _counted(SealedBallot)
     for round_, code in _rounds():
         if sealed[round_.id] and _done_with_ballots(round_):
@@ -201,14 +205,19 @@ def keys() -> Iterator[Finding]:
 
 
 def _done_with_ballots(round_: Round) -> bool:
-    """Where many voted in a round that ended unopened, the clock takes their ballots away before the key."""
+    """Return whether the round should have no sealed ballots left.
+
+    If many voted in a round that ended without decryption, the scheduler deletes the ballots later, before the key.
+    """
     if round_.opened_at is not None or round_.key_destroyed_at is not None:
         return True
     return round_.state in ("adopted", "void") and few_voted(round_)
 
 
 def said() -> Iterator[Finding]:
-    """No journal row, letter or entry says how somebody voted; no record says more than choices."""
+    """Report audit entries, notifications and log entries that reveal a vote, and cast-vote records with extra
+    keys.
+    """
     for what, query in _telling():
         for where in db.session.scalars(query):
             yield Finding(SECRECY, f"{what} {where} says something of a ballot")
@@ -221,7 +230,7 @@ def said() -> Iterator[Finding]:
 
 
 _CHOICES = '"choices":'
-"""As a key of facts: a title that is this word has no colon after it."""
+"""Matches the JSON key only: a title equal to this word is not followed by a colon."""
 
 
 def _telling() -> Iterator[tuple[str, Select[Any]]]:

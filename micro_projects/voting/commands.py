@@ -1,4 +1,4 @@
-"""Rounds in and out on the command line."""
+"""The `round` CLI commands: import, export and recount."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ UNREADABLE, REFUSED = 2, 1
 
 @click.group("round")
 def round_group() -> None:
-    """A closed round in or out (投票轮次)."""
+    """Import, export or recount a voting round (投票轮次)."""
 
 
 @round_group.command("import")
@@ -36,7 +36,7 @@ def round_group() -> None:
 @click.pass_context
 @with_appcontext
 def import_command(ctx: click.Context, path: Path, community: str, login: str) -> None:
-    """Bring a published round (.pb, or a round's .json) in as counted, with its ballots."""
+    """Import a published round (.pb or .json) with its ballots, as already counted."""
     try:
         by, place = _actor(login), places.named(community)
         permit(by, "round.import", place.id, place.path)
@@ -48,7 +48,7 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
             click.echo(odd.say(), err=True)
         label, many = "Counted; finding out why each project was funded or not", len(counted.file.published)
         with click.progressbar(length=many, label=label, file=sys.stderr) as bar:
-            # before the act: nobody waits for it
+            # Computed before the write transaction, so that it blocks no other writer.
             found = import_actions.ahead(counted, lambda done, of: bar.update(done - bar.pos))
         label, many = "Ballots stored; seen when all are", counted.count.data.cast
         with click.progressbar(length=many, label=label, file=sys.stderr) as bar:
@@ -83,7 +83,7 @@ def export_command(ctx: click.Context, code: str, format_: str) -> None:
 @click.pass_context
 @with_appcontext
 def recount_command(ctx: click.Context, code: str) -> None:
-    """Count a round anew from its stored records and compare; exit code 1 when anything differs."""
+    """Recount a round from its stored records; exit with 1 if the result differs."""
     try:
         again = recounting.of(queries.round_or_404(code))
     except Refused as no:
@@ -105,7 +105,7 @@ def _actor(login: str) -> Actor:
 
 
 def _refuse(ctx: click.Context, what: str, no: Refused) -> None:
-    """One line, and the exit code: 2 for input that cannot be read, 1 for a refusal."""
+    """Print the error on one line and exit: 2 for unreadable input, 1 for any other refusal."""
     why = " ".join(text % no.facts if "%(" in text else text for text in (no.refusal.why, no.refusal.next))
     click.echo(f"{what}: {why}", err=True)
     ctx.exit(UNREADABLE if no.refusal.status == 422 else REFUSED)

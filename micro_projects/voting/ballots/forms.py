@@ -1,4 +1,4 @@
-"""Shape of the ballot and of a motion to void."""
+"""Forms for a ballot and for a motion to void a round."""
 
 from __future__ import annotations
 
@@ -27,33 +27,35 @@ from micro_projects.voting.rounds.rules import GROUNDS, UPHELD
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers, required
 
 BESIDE = "at-"
-"""How the field beside a project is called: this and the project's code."""
+"""Name prefix of the rank or points field beside a project; the project code follows it."""
 WORD = 60
-"""Characters of the voter's own word."""
+"""Maximum length of the voter's optional check word."""
 
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """What the ballot's pages send besides the choices: one field each, but read together, for casting needs none."""
+    """The ballot page's fields other than the ticked choices: typed ranks or points, list order, filter,
+    comparison.
+    """
 
     beside: Mapping[str, str] = field(default_factory=dict)
-    """What was typed beside each project: code → text (ranked, points)."""
+    """Project code → the rank or points typed for it (ranked and points ballots)."""
     order: str = ""
-    """In which order this view of the ballot lists the projects, so that it stays while the ballot is filled in."""
+    """The order in which this page lists the projects, carried along so that it does not change between requests."""
     do: str = ""
-    """What the pressed button asks for: ``filter``, ``compare``, ``choose``; else the next step."""
+    """The button clicked: ``filter``, ``compare`` or ``choose``; anything else continues to the next step."""
     words: str = ""
     grid: str = ""
     kind: str = ""
     cost: str = ""
-    """What the list is filtered by."""
+    """Maximum cost; with `words`, `grid` and `kind` it forms the list filter."""
     compared: tuple[str, ...] = ()
     sheet: str = ""
-    """Which page of review a ballot is cast from: sent twice, it has one receipt."""
+    """Random token of the review page. Submitting the same page twice yields the same receipt."""
 
 
 def _page(sent: Any) -> Page:
-    """Which of the codes are on the ballot, the rules say."""
+    """Parse the submitted form data into a `Page`. Project codes are validated later, by the ballot rules."""
     beside = {name[len(BESIDE) :]: sent[name] for name in sent if name.startswith(BESIDE)}
     typed = {
         name: text.clean_line(sent.get(name, "")) for name in ("do", "words", "grid", "kind", "cost", "sheet")
@@ -63,22 +65,22 @@ def _page(sent: Any) -> Page:
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """A ballot as it was sent to be cast: all that casting needs, without a form to be drawn again."""
+    """A submitted ballot, parsed without WTForms because casting does not need to render the form."""
 
     page: Page
     choices: tuple[str, ...]
     word: str
     change: bool = False
-    """Back to the ballot with what was chosen."""
+    """Whether the voter asked to go back and change the choices."""
 
     @classmethod
     def of(cls, sent: MultiDict[str, str]) -> Sent:
-        """Out of a request's fields, as `BallotForm` reads them."""
+        """Parse a request's form data, reading the same fields as `BallotForm`."""
         change = sent.get("change", "") not in SubmitField.false_values
         return cls(_page(sent), tuple(sent.getlist("choices")), text.clean_line(sent.get("word", "")), change)
 
     def ballot(self, form: str) -> Ballot:
-        """What the voter typed, as a ballot of that form; refused when it is no ballot at all."""
+        """Return the voter's input as a `Ballot` of the given form. Raises `Refused` for invalid ranks or points."""
         if form == "ranked":
             return ballot_rules.ranked_as_typed(self.page.beside)
         if form == "points":
@@ -86,21 +88,21 @@ class Sent:
         return Ballot(self.choices)
 
     def own_word(self) -> str:
-        """The voter's own word; refused when it is too long to be copied from paper."""
+        """Return the voter's check word. Raises `Refused` if it is longer than `WORD` characters."""
         require(len(self.word) <= WORD, ballot_rules.LONG_WORD, most=WORD)
         return self.word
 
 
 class _PageField(Field):  # type: ignore[misc]  # the library has no types
     def process(self, formdata: Any, data: Any = None, extra_filters: Any = None) -> None:
-        """All of it at once."""
+        """Parse all page fields from the form data into one `Page`."""
         self.data = Page() if formdata is None else _page(formdata)
 
 
 class BallotForm(Form):
-    """A ballot of any form, as typed; what may be chosen and how many, the rules say (and keep it on the page).
+    """A ballot of any form, as entered. The choices are validated by `ballot_rules`, not by the form.
 
-    Ticks (approval, budgeted) are in `choices`; places or points (ranked, points) stand beside the projects.
+    Ticked projects (approval, budgeted) are in `choices`; ranks and points are in `page.data.beside`.
     """
 
     choices = SelectMultipleField(
@@ -113,28 +115,28 @@ class BallotForm(Form):
     page = _PageField()
     word = StringField(_l("自定义校验词（选填）"))
     change = SubmitField(_l("返回修改"))
-    """On the review page: back to the ballot with what was chosen."""
+    """The review page's button that returns to the ballot with the choices preserved."""
 
     def ballot(self, form: str) -> Ballot:
-        """What the voter typed, as a ballot of that form; refused when it is no ballot at all."""
+        """Return the voter's input as a `Ballot` of the given form. Raises `Refused` for invalid ranks or points."""
         return self._sent().ballot(form)
 
     def own_word(self) -> str:
-        """The voter's own word; refused when it is too long to be copied from paper."""
+        """Return the voter's check word. Raises `Refused` if it is longer than `WORD` characters."""
         return self._sent().own_word()
 
     def _sent(self) -> Sent:
         return Sent(self.page.data, tuple(self.choices.data or ()), str(self.word.data or ""))
 
     def named(self, form: str) -> list[str]:
-        """The codes that something was typed or ticked for, right or wrong."""
+        """Return the codes of the projects the voter ticked or typed something for, valid or not."""
         if form in ("ranked", "points"):
             return [code for code, typed in self.page.data.beside.items() if typed.strip()]
         return list(self.choices.data or ())
 
 
 class VoidForm(Form):
-    """Which procedural ground, and what happened."""
+    """A motion to void a round: the procedural ground and an account of what happened."""
 
     ground = SelectField(
         _l("程序上的理由"),
@@ -148,5 +150,5 @@ class VoidForm(Form):
     submit = SubmitField(_l("提出作废动议"))
 
     def offer(self, grounds: tuple[str, ...]) -> None:
-        """Only these."""
+        """Restrict the `ground` choices to the given codes."""
         self.ground.choices = [SelectChoice(code, _l(GROUNDS[code])) for code in grounds]

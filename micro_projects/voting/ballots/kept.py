@@ -1,7 +1,7 @@
-"""What the page after casting shows, kept in the voter's own session: reloaded, it shows the same receipt.
+"""Store the receipt of a cast ballot in the voter's session, so that reloading the page shows the same receipt.
 
-It goes with signing out, and at the start of a tablet. Until the count a receipt says nothing of the ballot, so it is
-shown until closing only.
+It is removed on sign-out and when a booth tablet returns to its start page. A receipt reveals nothing about the
+ballot until the count, so it is shown only until the round closes.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from micro_projects.web.secret_flash import LIFE, read_secret, store_secret
 
 
 class Kept(NamedTuple):
-    """A ballot that was cast; `code` is empty where the round gives no receipts."""
+    """The confirmation of a cast ballot. `code` is the receipt code, empty if the round gives no receipts."""
 
     round: str
     code: str = ""
@@ -23,16 +23,16 @@ class Kept(NamedTuple):
 
 
 def of(round_code: str, receipt: Receipt | None, word: str) -> Kept:
-    """What there is to show of a ballot."""
+    """Build the confirmation for a cast ballot; without a receipt it holds only the round code."""
     return Kept(round_code, receipt.code, word, receipt.seal) if receipt else Kept(round_code)
 
 
 def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
-    """For the page at that address, instead of what was kept before; the address of this one alone."""
+    """Store the confirmation in the session for the page `at`, replacing any earlier one, and return its own URL."""
     return store_secret(at, of(round_code, receipt, word), now)
 
 
 def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:
-    """What was cast at that address in this session, if nothing came after it."""
+    """Return the confirmation stored in the session for the page `at`, or None if it was replaced or has expired."""
     found = read_secret(at, now, life)
     return Kept(*found) if found else None

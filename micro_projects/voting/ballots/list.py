@@ -1,4 +1,4 @@
-"""The ballot's list of projects: its order, what a filter finds, who excludes whom, two or three side by side."""
+"""The ballot's project list: random order, filtering, exclusive groups and side-by-side comparison."""
 
 from __future__ import annotations
 
@@ -20,20 +20,21 @@ from micro_projects.voting.ballots.forms import BallotForm
 from micro_projects.voting.ballots.queries import BallotLine, Told
 
 SIDE_BY_SIDE = 3
-"""How many projects are compared at most: more do not fit beside one another."""
+"""Maximum number of projects compared; more do not fit side by side."""
 COSTS = (5_000_00, 10_000_00, 50_000_00, 100_000_00, 200_000_00)
-"""Amounts (fen) up to which a filter may ask."""
+"""The cost limits (fen) that the filter can offer."""
 ONE_OF = N_("只能办一个：它和%(titles)s互斥，最多入选一个")
 _EXCERPT = 220
 _APART = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二三四五六七八九十])"  # zh only
-"""Not in the middle of a number."""
+"""Regex that matches anywhere except between two digits (Arabic or Chinese)."""
 
 
 @unpacks_until("grid")
 class Item(NamedTuple):
-    """One project on the page. `typed`: the place or points beside it. `excludes`: whom it stands against.
+    """One project in the ballot's list.
 
-    `number`: under which this view's map shows it; 0 without a map. `grid`: its grid on that map, when known.
+    `typed`: the rank or points entered. `excludes`: a sentence naming the projects it is mutually exclusive with.
+    `number`: its marker on the map, 0 without a map. `grid`: its grid, if known.
     """
 
     code: str
@@ -52,7 +53,7 @@ class Item(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Sought:
-    """What the list is filtered by; empty means everything. `cost` in fen."""
+    """A filter on the project list. Empty fields match everything; `cost` is a maximum in fen."""
 
     words: str = ""
     grid: str = ""
@@ -60,7 +61,7 @@ class Sought:
     cost: int = 0
 
     def finds(self, line: BallotLine) -> bool:
-        """Whether the project is one of those sought: every word, the grid, the kind, and not dearer."""
+        """Return whether the project matches all search words, the grid, the category and the cost limit."""
         text = f"{line.title} {line.location} {line.code}".lower()
         return (
             all(word in text for word in self.words.lower().split())
@@ -71,18 +72,18 @@ class Sought:
 
 
 def names(location: str, grid: str) -> bool:
-    """Whether the text of a place names a grid: 网格12 does not name 网格1."""  # zh only
+    """Return whether a location text mentions the grid, respecting number boundaries (网格12 is not 网格1)."""  # zh only
     return grid in location and re.search(_APART + re.escape(grid) + _APART, location) is not None
 
 
 def sought(words: str, grid: str, kind: str, cost: str) -> Sought:
-    """The filter as typed; what makes no sense filters nothing."""
+    """Build a filter from the submitted fields, ignoring an invalid category or cost."""
     amount = int(cost) if cost.isdecimal() and len(cost) < 12 else 0
     return Sought(words, grid, kind if kind in KINDS else "", amount)
 
 
 class Offered(NamedTuple):
-    """What can be filtered by: grids that a location names, kinds that occur, amounts that divide the list."""
+    """The filter options: grids named in a location, categories present, and cost limits that split the list."""
 
     grids: list[str]
     kinds: list[tuple[str, str]]
@@ -90,7 +91,7 @@ class Offered(NamedTuple):
 
 
 def offered(place_id: int, lines: Sequence[BallotLine]) -> Offered:
-    """What a filter of these projects can ask for; nothing where it would not divide them."""
+    """Return the filter options for these projects, omitting categories and cost limits that would match them all."""
     if not lines:
         return Offered([], [], [])
     grids = [g.name for g in places.grids(place_id) if any(names(line.location, g.name) for line in lines)]
@@ -101,7 +102,10 @@ def offered(place_id: int, lines: Sequence[BallotLine]) -> Offered:
 
 
 def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[BallotLine]:
-    """The order this view has (`said` by its form), else one drawn anew. No seed is kept: the draw has none."""
+    """Return the projects in the order encoded in `said` (see `order_said`), or shuffled if it is empty or invalid.
+
+    No random seed is stored.
+    """
     by_place = {str(line.place): line for line in lines}
     named = said.split()
     if len(named) == len(lines) and set(named) == by_place.keys():
@@ -112,19 +116,19 @@ def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[Ballot
 
 
 def order_said(lines: Sequence[BallotLine]) -> str:
-    """An order as the form carries it: places in the frozen list, which say nothing about a choice."""
+    """Encode a project order for a hidden field, as positions in the frozen list. It reveals no choice."""
     return " ".join(str(line.place) for line in lines)
 
 
 class Listed(NamedTuple):
-    """What the filter found, and what is chosen besides: it stays in sight, so that nothing is lost."""
+    """The projects matching the filter (`items`), and chosen ones that do not match but stay visible (`kept`)."""
 
     items: list[Item]
     kept: list[Item]
 
 
 def listed(lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, sought_: Sought) -> Listed:
-    """The projects as the page lists them, with what was ticked or typed for each."""
+    """Filter the projects and build their list items, each with what the voter ticked or typed."""
     named, typed = set(form.named(ballot_form)), form.page.data.beside
     against = _against(lines)
     found: list[Item] = []
@@ -153,7 +157,7 @@ def _item(line: BallotLine, chosen: bool, typed: Mapping[str, str], against: Map
 
 
 def _against(lines: Sequence[BallotLine]) -> dict[str, str]:
-    """Code → the titles of the others in its exclusive group, as one text; nothing for projects in none."""
+    """Map each project in an exclusive group to the joined titles of the group's other projects."""
     found = {}
     for line in lines:
         if line.group:
@@ -163,7 +167,7 @@ def _against(lines: Sequence[BallotLine]) -> dict[str, str]:
 
 
 def clashing(chosen: Sequence[BallotLine]) -> list[str]:
-    """Of the chosen ones, those that exclude each other: one text per group."""
+    """Return one string of titles for each exclusive group from which several projects were chosen."""
     groups: dict[str, list[str]] = {}
     for line in chosen:
         if line.group:
@@ -172,14 +176,14 @@ def clashing(chosen: Sequence[BallotLine]) -> list[str]:
 
 
 class Row(NamedTuple):
-    """One line of the comparison: what is compared, and each project's answer."""
+    """One row of the comparison table: a label and a value for each project."""
 
     label: str
     values: list[str]
 
 
 def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, Told]) -> list[Row]:
-    """What tells projects apart, one line each; lines that nobody answers are left out."""
+    """Build the comparison table for the projects, omitting rows that are empty for all of them."""
     against, none = _against(shown), Told("", "", "", "")
     told = [texts.get(line.code, none) for line in shown]
     rows = [

@@ -1,4 +1,4 @@
-"""The projects of a round on the community's map: on the ballot, and on the round's page."""
+"""Maps of a round's projects, for the ballot and for the round's page."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.voting.rounds.models import RoundProject
 
 
 def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
-    """The list with this view's numbers and the grids, and the map that points to it. One statement."""
+    """Return the list with map numbers and grids added, and the map (None if there is none to show). One query."""
     items = [*listed.items, *listed.kept]
     points = point_queries.of([item.code for item in items])
     rows = [Row(n, item.code, item.title, f"#p-{item.code}") for n, item in enumerate(items, 1)]
@@ -27,12 +27,15 @@ def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
 
 
 def _told(item: Item, number: int, grid: str) -> Item:
-    """With its number, and its grid unless the text of its place says it already."""
+    """Return the item with its map number, and with its grid unless the location text already names it."""
     return item._replace(number=number, grid=grid if grid and not names(item.location, grid) else "")
 
 
 def on_page(projects: Sequence[RoundProject]) -> Located | None:
-    """Where a round's projects lie, under the numbers of the proposals; nothing of imported ones. One statement."""
+    """Return the map of a round's projects, marked with proposal numbers, or None.
+
+    Imported projects are omitted. One query.
+    """
     ours = [line for line in projects if line.proposal_id is not None]
     rows = [
         Row(_number(line.code), line.code, line.title, url_for("proposals.proposal", code=line.code))
@@ -42,5 +45,5 @@ def on_page(projects: Sequence[RoundProject]) -> Located | None:
 
 
 def _number(code: str) -> int:
-    """A proposal's number in its cycle, the end of its code."""
+    """Return a proposal's number within its cycle: the last part of its code."""
     return int(code.rpartition("-")[2])

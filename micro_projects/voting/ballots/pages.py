@@ -1,9 +1,8 @@
-"""The pages of a ballot, whatever the channel: choosing, filtering, comparing, reviewing, cast (5-voting).
+"""Render the ballot pages for any channel: choose, filter, compare, review and confirmation.
 
-A channel's views say in a `Way` where its pages are and who is looking, read a `BallotForm`, and answer with
-`choosing` (GET), `step` (what was posted to `Way.choose`), `not_cast` and `cast` (what was posted to `Way.cast`), which
-leads on to `was_cast` (GET of the same address).
-Choices travel in the bodies of POST requests only: never in an address, a title, a log line or a store.
+A channel's views describe their URLs and the voter in a `Way`, read a `BallotForm`, and respond with `choosing`
+(GET), `step` (POST to `Way.choose`), or `cast` / `not_cast` (POST to `Way.cast`). `cast` redirects to `was_cast`
+(GET of the same URL). Choices travel only in POST bodies: never in a URL, page title, log line or store.
 """
 
 from __future__ import annotations
@@ -40,13 +39,18 @@ from micro_projects.web.secret_flash import by_browser
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """How one channel leads a voter through the ballot. All are addresses but `mine`, `crumbs` and `carried`.
+    """The URLs and context with which one channel leads a voter through the ballot pages.
 
-    `choose`: the ballot; POST filters, compares, reviews · `cast`: POST casts, GET shows that · `leave`: away without
-    voting, and after casting · `again`: where to vote once more; empty: nowhere · `mine`: the voter's place in it ·
-    `crumbs`: the way back on top, none at a tablet · `carried`: fields every form of the way brings along ·
-    `voter`: whose ballot it is, where no account says so · `frame`: the template that frames the pages ·
-    `channel`: `web`, where no code has shown that the round has this way.
+    `choose`: URL of the ballot; POST filters, compares or reviews.
+    `cast`: URL to which the ballot is posted; GET shows the confirmation.
+    `leave`: URL for leaving, with or without voting.
+    `again`: URL for voting again; empty if there is none.
+    `mine`: the voter's status in the round.
+    `crumbs`: breadcrumbs; none on a booth tablet.
+    `carried`: hidden fields included in every form.
+    `voter`: text naming the voter when no account identifies them.
+    `frame`: the base template.
+    `channel`: `web`, or empty when a voting code has already shown that the round allows the channel.
     """
 
     choose: str
@@ -62,7 +66,7 @@ class Way:
 
 
 def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None = None) -> Response:
-    """The ballot, with what was chosen so far; the projects in an order drawn for this view."""
+    """Render the ballot with the choices so far, projects in this page's random order, and any `refused` error."""
     in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
     barred = rules.barred(round_.channels, way.channel, way.mine.channel) if in_time else None
     if seems_closed(round_, now()):
@@ -96,7 +100,7 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
 
 
 def step(round_: Round, form: BallotForm, way: Way) -> Response:
-    """What the pressed button on the ballot asks for: filter, compare, go on choosing, or look again before casting."""
+    """Dispatch on the button clicked on the ballot: compare, filter, continue choosing, or review before casting."""
     if form.page.data.do == "compare":
         return comparing(round_, form, way)
     if form.page.data.do in ("filter", "choose"):
@@ -105,7 +109,7 @@ def step(round_: Round, form: BallotForm, way: Way) -> Response:
 
 
 def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None = None) -> Response:
-    """Look at one's choices before casting; nothing is written."""
+    """Render the review page, or the ballot with an error if the choices cannot be cast. Writes nothing."""
     if barred := rules.barred(round_.channels, way.channel, way.mine.channel):
         return choosing(round_, form, way, Refused(barred))
     lines = ballot_queries.lines(round_.id)
@@ -133,14 +137,14 @@ def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None =
 
 
 def _chosen(lines: Sequence[BallotLine], ballot: Ballot) -> list[tuple[BallotLine, int]]:
-    """The chosen projects in the ballot's order, each with its points (0 in the other forms)."""
+    """Return the chosen projects in ballot order, each with its points (0 unless it is a points ballot)."""
     by_code = {line.code: line for line in lines}
     points = ballot.points or (0,) * len(ballot.projects)
     return [(by_code[code], int(n)) for code, n in zip(ballot.projects, points, strict=True)]
 
 
 def comparing(round_: Round, form: BallotForm, way: Way) -> Response:
-    """Two or three projects side by side; what is chosen on the ballot stays with the form."""
+    """Render two or three projects side by side, preserving the ballot's choices. More than three gives 422."""
     lines = ballot_queries.lines(round_.id)
     asked = form.page.data.compared or form.named(round_.form)[: ballot_list.SIDE_BY_SIDE]
     compared = [line for line in lines if line.code in asked]
@@ -162,14 +166,17 @@ def comparing(round_: Round, form: BallotForm, way: Way) -> Response:
 
 
 def not_cast(round_: Round, form: BallotForm, way: Way, refused: Refused) -> Response:
-    """Casting was refused: the page on which it can be mended, with everything that was typed."""
+    """Render the page on which a refused ballot can be corrected, with all input preserved."""
     if refused.refusal is ballot_rules.LONG_WORD:
         return reviewing(round_, form, way, refused)
     return choosing(round_, form, way, refused)
 
 
 def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """The answer to casting: the page that says so. A browser is led on to it, the receipt in its session alone."""
+    """Respond to a cast ballot: store the receipt in the session and redirect a browser to the confirmation page.
+
+    Other clients get the page directly.
+    """
     to = kept.keep(way.cast, round_.code, receipt, word, at)
     if by_browser():
         return build_uncached_response(redirect(to, 303))
@@ -177,13 +184,13 @@ def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: dateti
 
 
 def lead_on(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
-    """The same for an account's browser: one address, `to`, shows its latest ballot; the round is not read."""
+    """Store the receipt in the session and redirect a signed-in voter's browser to `to`, without loading the round."""
     kept.keep(to, code, receipt, word, at)
     return build_uncached_response(redirect(to, 303))
 
 
 def was_cast(round_: Round, way: Way, ballot: Kept) -> Response:
-    """That a ballot is recorded, with its receipt."""
+    """Render the confirmation that a ballot was recorded, with its receipt."""
     return build_uncached_response(_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
 
 
@@ -194,7 +201,7 @@ def _page(template: str, round_: Round, form: BallotForm | None, way: Way, **sho
 
 
 def build_uncached_response(page: Any, status: int = 200) -> Response:
-    """A page that no cache keeps."""
+    """Return `page` as a response with ``Cache-Control: no-store``."""
     answer = page if isinstance(page, Response) else Response(page, status, mimetype="text/html")
     answer.headers["Cache-Control"] = "no-store"
     return answer

@@ -1,4 +1,4 @@
-"""What the ballot shows of each project: the frozen line, and from the frozen text where and what it is."""
+"""Queries for the projects on a ballot, read from the frozen list and the frozen proposal texts."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.voting.rounds.models import Round, RoundProject
 
 @unpacks_until("location")
 class BallotLine(NamedTuple):
-    """One project as the ballot lists it. `group`: the exclusive group it is in, or empty."""
+    """One project on the ballot. `group` is its exclusive group, or empty."""
 
     place: int
     code: str
@@ -30,11 +30,11 @@ class BallotLine(NamedTuple):
     kind: str
     location: str
     photo: str = ""
-    """The token of the proposal's first picture."""
+    """The file token of the proposal's first photo."""
 
 
 class Told(NamedTuple):
-    """What its text says, for comparing."""
+    """The parts of a proposal's text shown in the comparison."""
 
     code: str
     problem: str
@@ -49,7 +49,7 @@ _SAME_TEXT = and_(
 
 
 def lines(round_id: int) -> Sequence[BallotLine]:
-    """What may be chosen, in the frozen order. One statement."""
+    """Return the round's projects that are not withdrawn, in frozen order. One query."""
     rows = db.session.connection().execute(*_lines(round_id)).all()
     return list({row[1]: BallotLine._make(row) for row in rows}.values())
 
@@ -74,7 +74,7 @@ def _lines(round_id: int) -> Executable:
 
 
 def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
-    """The texts of a few projects, as frozen."""
+    """Return the frozen texts of the given projects by code, with redactions applied."""
     query = (
         select(RoundProject.code, ProposalVersion)
         .join(ProposalVersion, _SAME_TEXT)
@@ -86,6 +86,8 @@ def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
 
 
 def terms_of(round_: Round, shown: Sequence[BallotLine]) -> Terms:
-    """What is frozen about the round's ballots, from its lines: no further statement."""
+    """Build the ballot's validation terms (form, costs, limits, budget) from already loaded projects, without a
+    query.
+    """
     costs = {line.code: line.cost.fen for line in shown}
     return Terms(round_.form, costs, round_.most, round_.points, round_.budget.fen)

@@ -1,4 +1,4 @@
-"""The ballot of somebody signed in: choosing, reviewing, casting, that it is recorded (pages: `pages`)."""
+"""Ballot routes for signed-in voters: choose, review, cast and confirm. The pages are rendered by `pages`."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ from micro_projects.web.secret_flash import by_browser
 
 
 def _way(round_: Round) -> Way:
-    """On the web, with an account."""
+    """Return the web channel's `Way`, with the signed-in voter's status and breadcrumbs."""
     mine = queries.mine_of(round_.id, get_actor().id)
     return replace(_addresses(round_), mine=mine, crumbs=pages.breadcrumbs(round_))
 
 
 def _addresses(round_: Round) -> Way:
-    """The same for who has just cast: nothing more is asked."""
+    """Return the web channel's `Way` for a voter who has just cast, without querying their status."""
     return Way(
         choose=url_for("voting.review", code=round_.code),
         cast=url_for("voting.cast", code=round_.code),
@@ -47,7 +47,7 @@ def _addresses(round_: Round) -> Way:
 @bp.get("/rounds/<code>/vote")
 @allow("ballot.cast")
 def vote(code: str) -> Any:
-    """The ballot, nothing chosen yet."""
+    """Show an empty ballot."""
     round_ = queries.round_or_404(code)
     return ballot_pages.choosing(round_, BallotForm(formdata=None), _way(round_))
 
@@ -55,7 +55,7 @@ def vote(code: str) -> Any:
 @bp.post("/rounds/<code>/vote")
 @allow("ballot.cast")
 def review(code: str) -> Any:
-    """Filter, compare, or look at one's choices before casting; nothing is written."""
+    """Filter, compare or review the submitted choices. Writes nothing."""
     round_ = queries.round_or_404(code)
     return ballot_pages.step(round_, BallotForm(), _way(round_))
 
@@ -72,7 +72,11 @@ def _taken(code: str, sent: Sent, by: Actor, epoch: int | None = None) -> Respon
 
 
 def _taken_at_once(code: str) -> Response | None:
-    """Nearly every ballot: its act asks, for all who wait, whether they are signed in. `cast` answers the others."""
+    """Cast a ballot on the fast path, where the sign-ins of a batch of voters are checked in one transaction.
+
+    Returns None if the voter is not signed in, wants to change the ballot or is refused; `cast` then handles the
+    request.
+    """
     sent, named = Sent.of(request.form), sessions.named()
     if named is None or sent.change:
         return None
@@ -86,7 +90,7 @@ def _taken_at_once(code: str) -> Response | None:
 @bp.post("/rounds/<code>/ballot")
 @allow("ballot.cast", first=_taken_at_once)
 def cast(code: str) -> Any:
-    """Cast; again, until closing. The page it leads to shows the receipt."""
+    """Cast or replace the voter's ballot (until closing) and redirect to the receipt."""
     sent = Sent.of(request.form)
     if sent.change:
         round_ = queries.round_or_404(code)
@@ -101,7 +105,7 @@ def cast(code: str) -> Any:
 @bp.get("/rounds/<code>/ballot")
 @allow("ballot.cast")
 def was_cast(code: str) -> Any:
-    """The ballot as it was just cast, with its receipt; once another took its place, only whether one is recorded."""
+    """Show the receipt of the ballot just cast; redirect to `recorded` if it was replaced or the round has closed."""
     round_ = queries.round_or_404(code)
     way = _addresses(round_)
     ballot = kept.kept(way.cast, now(), None)
@@ -111,7 +115,10 @@ def was_cast(code: str) -> Any:
 
 
 def _stands(round_: Round, ballot: Kept) -> bool:
-    """Still the voter's, and not counted yet: until then a receipt says nothing of the ballot."""
+    """Return whether the receipt may still be shown: the round is open and this is the voter's current ballot.
+
+    A receipt reveals nothing about the ballot until the count.
+    """
     if round_.state != "open":
         return False
     entry = queries.voter_of(round_.id, get_actor().id)
@@ -121,7 +128,7 @@ def _stands(round_: Round, ballot: Kept) -> bool:
 @bp.get("/rounds/<code>/recorded")
 @allow("ballot.cast")
 def recorded(code: str) -> Any:
-    """Whether a ballot is recorded in one's name: only that, never what it says."""
+    """Show whether a ballot is recorded in the voter's name, never its content."""
     round_ = queries.round_or_404(code)
     mine = queries.mine_of(round_.id, get_actor().id)
     ballot = kept.kept(_addresses(round_).cast, now(), None)

@@ -1,4 +1,4 @@
-"""Booths: a worker's shift at a place, announced before; a voter checked in gets a one-time code for the tablet."""
+"""Announce and close booth shifts, and check voters in with a one-time code for the tablet."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ TAKEN_BACK = N_("%(round)s原定%(starts)s开放的投票点（%(venue)s）取�
 def open_shift(
     by: Actor, round_: Round, venue: str, starts: datetime, ends: datetime, now: datetime
 ) -> BoothShift:
-    """Announce a booth: where, from when, until when."""
+    """Create and publish a booth shift.
+
+    Raises `Refused` if the round has no booths, is over, or the hours are invalid.
+    """
     permit(by, "booth.open", round_.place_id, round_.path)
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
     require(round_.state != "void", rules.ROUND_VOID)
@@ -58,7 +61,10 @@ def open_shift(
 
 
 def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> None:
-    """Close one before its time, or take it back before it began. No code is typed any more; who is at it finishes."""
+    """Close a booth shift early, or cancel one that has not begun, and publish that.
+
+    No further codes are accepted, but a voter already at the tablet may finish.
+    """
     permit(by, "booth.close", round_.place_id, round_.path)
     db.session.refresh(shift)
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
@@ -86,19 +92,23 @@ def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: date
 
 
 def hours(shift: BoothShift) -> dict[str, datetime]:
-    """When it is open, as refusals say it."""
+    """Return the shift's start and end as parameters for an error message."""
     return {"starts": shift.starts_at, "ends": shift.until}
 
 
 class CheckedIn(NamedTuple):
-    """The one-time code, shown once, and until when it may be typed."""
+    """A one-time booth code, shown once, and its expiry time."""
 
     code: str
     expires_at: datetime
 
 
 def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: datetime) -> CheckedIn:
-    """A voter whose identity the worker saw gets a code for this booth's tablet; an earlier unused one ends."""
+    """Issue a one-time tablet code to a voter whose identity the worker has checked, cancelling any earlier unused
+    one.
+
+    Notifies the voter. Raises `Refused` if the booth is not open or the voter has handed in a paper ballot.
+    """
     permit(by, "booth.check_in", round_.place_id, round_.path)
     db.session.refresh(shift)
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)

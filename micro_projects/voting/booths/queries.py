@@ -1,4 +1,4 @@
-"""Reading booths: a round's shifts, who was checked in at one, what a code typed on a tablet belongs to."""
+"""Queries for booth shifts, their check-ins, and codes typed on a tablet."""
 
 from __future__ import annotations
 
@@ -17,26 +17,26 @@ from micro_projects.voting.codes.models import BoothCheckin, BoothShift
 
 
 def shifts(round_id: int) -> Sequence[BoothShift]:
-    """Every shift of a round in the order of their hours; one statement."""
+    """Return a round's booth shifts by start time."""
     query = select(BoothShift).where(BoothShift.round_id == round_id)
     return db.session.scalars(query.order_by(BoothShift.starts_at, BoothShift.number)).all()
 
 
 def shift_or_404(round_id: int, number: int) -> BoothShift:
-    """A shift by its number in the round; refused when there is none."""
+    """Return the round's shift with this number. Raises `Refused` (404) if there is none."""
     query = select(BoothShift).where(BoothShift.round_id == round_id, BoothShift.number == number)
     return require_found(db.session.scalar(query), code_rules.NO_SHIFT)
 
 
 def tablet_or_404(token: str) -> BoothShift:
-    """The shift whose tablet this address is; refused when there is none."""
+    """Return the shift with this tablet URL token. Raises `Refused` (404) if there is none."""
     return require_found(
         db.session.scalar(select(BoothShift).where(BoothShift.token == token)), code_rules.NO_SHIFT
     )
 
 
 class Busy(NamedTuple):
-    """A shift so far: check-ins, ballots cast, lapsed codes, and codes that wait to be typed or cast."""
+    """A shift's counts: check-ins, and codes used, lapsed or still waiting to be used."""
 
     checkins: int
     used: int
@@ -45,7 +45,7 @@ class Busy(NamedTuple):
 
 
 def busy(shift_id: int, now: datetime) -> Busy:
-    """The figures of one shift, one statement."""
+    """Count a shift's check-ins and their used, lapsed and waiting codes, in one query."""
     gone = or_(BoothCheckin.cancelled_at.is_not(None), BoothCheckin.expires_at <= now)
     query = select(
         func.count(),
@@ -57,7 +57,7 @@ def busy(shift_id: int, now: datetime) -> Busy:
 
 
 def typed(shift: BoothShift, code: str) -> BoothCheckin | None:
-    """The check-in of a plain code at this shift's tablet; None when there is none."""
+    """Return the check-in that a plaintext code belongs to at this shift, or None."""
     mac = code_keys.booth(shift.token, code)
     query = select(BoothCheckin).where(BoothCheckin.mac == mac, BoothCheckin.shift_id == shift.id)
     return None if mac is None else db.session.scalar(query)

@@ -1,4 +1,4 @@
-"""The tablet at a booth: the one-time code, then the ballot's pages in a frame without ways out of it."""
+"""Routes for the booth tablet: code entry, then the ballot pages in a base template with no navigation."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ FRAME = "voting/booths/booth_frame.html"
 @bp.get("/booth/<token>")
 @allow("ballot.cast_by_code")
 def tablet(token: str) -> Any:
-    """Where every voter begins, and where the tablet returns to by itself: what the last one did is gone."""
+    """Show the tablet's start page and clear the previous voter's ticket and receipt."""
     return _start(booth_queries.tablet_or_404(token), BoothCode(formdata=None))
 
 
@@ -67,7 +67,7 @@ def _home(shift: BoothShift) -> str:
 @bp.post("/booth/<token>")
 @allow("ballot.cast_by_code")
 def tablet_typed(token: str) -> Any:
-    """A right code leads to its ballot."""
+    """Check the one-time code typed on the tablet and, if it is valid, redirect to the ballot."""
     shift, form = booth_queries.tablet_or_404(token), BoothCode()
     if not form.validate():
         return _start(shift, form, 422)
@@ -75,7 +75,7 @@ def tablet_typed(token: str) -> Any:
         checkin = code_typing.booth(shift, form.code.data)
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
-        form.code.data, form.code.raw_data = "", None  # what somebody typed is not left for the next
+        form.code.data, form.code.raw_data = "", None  # Do not show the input to the next voter.
         return _start(shift, form, refused.refusal.status)
     take_back(_cast(shift), now())
     answer = unkept(redirect(url_for("voting.tablet_ballot", token=token), 303))
@@ -84,13 +84,15 @@ def tablet_typed(token: str) -> Any:
 
 
 def _shown(token: str) -> Shown | None:
-    """Whose ballot this request is about; None when no code was typed, too long ago, or it was used since."""
+    """Return the ballot context for this tablet request, or None if no code was typed or it has expired or been
+    used.
+    """
     shift = booth_queries.tablet_or_404(token)
     proof = code_ticket.current("booth", _home(shift), now())
     checkin = db.session.get(BoothCheckin, proof.id) if proof else None
     if proof is None or checkin is None or checkin.used or checkin.shift_id != shift.id:
         return None
-    if not is_unchanged(proof.id):  # a page of the voter before
+    if not is_unchanged(proof.id):  # A stale page from the previous voter.
         return None
     record_version(proof.id)
     round_ = queries.by_id(shift.round_id)
@@ -112,14 +114,14 @@ def _cast(shift: BoothShift) -> str:
 
 
 def _over(token: str) -> Response:
-    """Back to the start, which says that the time was over: no page of a refusal with ways out."""
+    """Redirect to the start page with a time-out message; an error page would offer links out of the booth."""
     return unkept(redirect(url_for("voting.tablet", token=token, over=1), 303))
 
 
 @bp.get("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
 def tablet_ballot(token: str) -> Any:
-    """The ballot, nothing chosen yet."""
+    """Show an empty ballot on the tablet."""
     at = _shown(token)
     if at is None:
         return _over(token)
@@ -129,7 +131,7 @@ def tablet_ballot(token: str) -> Any:
 @bp.post("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
 def tablet_step(token: str) -> Any:
-    """Filter, compare, or look at one's choices before casting; nothing is written."""
+    """Filter, compare or review the choices on the tablet. Writes nothing."""
     at = _shown(token)
     return _over(token) if at is None else private(ballot_pages.step(at.round, BallotForm(), at.way))
 
@@ -137,7 +139,7 @@ def tablet_step(token: str) -> Any:
 @bp.post("/booth/<token>/cast")
 @allow("ballot.cast_by_code")
 def tablet_cast(token: str) -> Any:
-    """Cast, once."""
+    """Cast the tablet's ballot, using up the one-time code."""
     at = _shown(token)
     return _over(token) if at is None else code_views.cast(at, at.way.leave)
 
@@ -145,5 +147,5 @@ def tablet_cast(token: str) -> Any:
 @bp.get("/booth/<token>/cast")
 @allow("ballot.cast_by_code")
 def tablet_was_cast(token: str) -> Any:
-    """The receipt to be printed or copied; then the tablet is for the next."""
+    """Show the receipt on the tablet, to be printed or copied before the next voter."""
     return code_views.was_cast(_way(booth_queries.tablet_or_404(token), Mine(True, "booth")))

@@ -1,4 +1,4 @@
-"""Booths, for workers: announcing one, checking voters in, closing one before its time."""
+"""Workers' routes for booths: announce a shift, check voters in, close a shift early."""
 
 from __future__ import annotations
 
@@ -40,12 +40,12 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/rounds/<code>/booths")
 @allow("booth.open")
 def booths(code: str) -> Any:
-    """A round's booths, and announcing another."""
+    """List a round's booth shifts, with the form to announce another."""
     return _list(_mine(code), OpenShift(formdata=None))
 
 
 def _mine(code: str) -> Round:
-    """The round, when its booths are mine to run; refused otherwise."""
+    """Return the round. Raises `Refused` unless it has booths and the current user may run them."""
     round_ = queries.round_or_404(code)
     permit(get_actor(), "booth.check_in", round_.place_id, round_.path)
     require("booth" in round_.channels.split() and not round_.without_vote, code_rules.NO_BOOTHS)
@@ -74,7 +74,7 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
 @bp.post("/rounds/<code>/booths")
 @allow("booth.open")
 def open_booth(code: str) -> Any:
-    """Announce a booth."""
+    """Announce a booth shift from the submitted form."""
     round_, form, by = _mine(code), OpenShift(), get_actor()
     return handle_form(
         form,
@@ -94,7 +94,7 @@ def _local(typed: datetime) -> datetime:
 @bp.get("/rounds/<code>/booths/<int:number>")
 @allow("booth.check_in")
 def booth_shift(code: str, number: int) -> Any:
-    """A shift: the tablet's address, finding and checking in voters."""
+    """Show a shift's page: the tablet URL and the forms to find and check in voters."""
     round_ = _mine(code)
     return _shift(round_, booth_queries.shift_or_404(round_.id, number), FindVoter(formdata=None), None)
 
@@ -127,7 +127,7 @@ def _shift(
 @bp.post("/rounds/<code>/booths/<int:number>/find")
 @allow("booth.check_in")
 def find_at_booth(code: str, number: int) -> Any:
-    """The voter whose document the worker has in hand; nothing of it is in an address."""
+    """Search for a voter by ID number or household. Uses POST so that neither appears in a URL."""
     round_, form = _mine(code), FindVoter()
     shift = booth_queries.shift_or_404(round_.id, number)
     enrolment.require_whole(round_)
@@ -137,7 +137,7 @@ def find_at_booth(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/booths/<int:number>/check-in")
 @allow("booth.check_in")
 def check_in(code: str, number: int) -> Any:
-    """Check a voter in; the page it leads to shows the one-time code."""
+    """Check a voter in and redirect to the page that shows the one-time code."""
     round_, by = _mine(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     here = url_for("voting.given_code", code=code, number=number)
@@ -164,7 +164,7 @@ def check_in(code: str, number: int) -> Any:
 @bp.get("/rounds/<code>/booths/<int:number>/check-in")
 @allow("booth.check_in")
 def given_code(code: str, number: int) -> Any:
-    """The code that was just given, as long as it holds; the same when the page is loaded again."""
+    """Show the one-time code just issued; redirect to the shift's page once the session no longer holds it."""
     round_ = _mine(code)
     shift = booth_queries.shift_or_404(round_.id, number)
     found = read_secret(url_for("voting.given_code", code=code, number=number), now())
@@ -177,7 +177,7 @@ def given_code(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/booths/<int:number>/close")
 @allow("booth.close")
 def close_booth(code: str, number: int) -> Any:
-    """Close a booth before its time."""
+    """Close a booth shift early."""
     round_, by = _mine(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     with publish() as at:

@@ -1,4 +1,4 @@
-"""Voting codes: printing letters with them, and casting by any code that was given."""
+"""Issue voting-letter codes, and cast ballots with a letter or booth code."""
 
 from __future__ import annotations
 
@@ -31,16 +31,17 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 VISITOR = Actor(None, "持码的居民")  # zh only
-"""Whoever has a code: nobody signed in, and nobody that the journal could name."""
+"""The anonymous actor for code holders, so that the audit trail names nobody."""
 ISSUED = N_("%(round)s第%(run)d批投票信已印：%(letters)d封；其中补发、同时作废旧码的%(cancelled)d封。")
 
 
 def issue(
     by: Actor, round_: Round, codes: Mapping[int, str], now: datetime, *, again: bool = False
 ) -> CodeRun:
-    """Put a run's codes in force: roll entry → plain code, printed already and shown nowhere else.
+    """Activate a print run's voting codes and publish the run's counts and Merkle root.
 
-    `again` allows voters who have one, whose earlier code it cancels; else whoever has one is refused.
+    `codes` maps roll entry ids to plaintext codes that are already typeset; only their HMACs are stored. With
+    `again`, a voter's earlier code is cancelled; without it, `Refused` is raised if a voter already has one.
     """
     permit(by, "code.issue", round_.place_id, round_.path)
     require(not round_.without_vote, code_rules.NO_LETTERS)
@@ -66,7 +67,8 @@ def issue(
     bulk.insert_rows(VotingCode, "round_id entry_id run_id mac used", rows)
     figures = {"run": run.number, "letters": run.letters, "cancelled": cancelled}
     journal.write_audit_entry(by, "code.issue", round_.ref, now, **figures)
-    if len(codes) == 1:  # asked for at the counter, in somebody's name
+    # A single letter is requested at the counter in a voter's name, so notify that voter.
+    if len(codes) == 1:
         code_letters.printed(households.people_of(round_.id, codes), round_, now)
     disclose_about(
         round_,
@@ -79,20 +81,23 @@ def issue(
 
 
 def require_printable(round_: Round, now: datetime) -> None:
-    """A letter names the closing minute: none is printed after it, nor while an outage is about to move it."""
+    """Raise `Refused` unless voting letters may be printed now.
+
+    A letter states the closing time, so none is printed after it or while an outage is about to extend it.
+    """
     require(not seems_closed(round_, now), DAYS_OWED)
     code_rules.require_letters(round_.channels, round_.state, get_closing_time(round_, now), now)
 
 
 def _may_have(round_id: int, entries: list[int]) -> int:
-    """How many of these are voters of the round who did not hand in paper."""
+    """Count the given entries that are on the round's roll and have not handed in a paper ballot."""
     query = select(func.count()).select_from(RoundVoter)
     query = query.where(RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries))
     return db.session.scalar(query.where(~code_queries.ON_PAPER)) or 0
 
 
 def _cancel(round_id: int, entries: list[int], now: datetime) -> int:
-    """Earlier codes of these voters end. How many."""
+    """Cancel these voters' active letter codes and return how many were cancelled."""
     ended = (
         update(VotingCode)
         .where(
@@ -107,19 +112,20 @@ def _cancel(round_id: int, entries: list[int], now: datetime) -> int:
 
 
 def root_of(macs: list[bytes]) -> bytes:
-    """The root that a run's disclosure names: who slips a code in afterwards is found."""
+    """Return the Merkle root of a run's code HMACs. It is published so that codes added later can be detected."""
     return merkle.root_of(merkle.leaf_hash(mac) for mac in code_rules.root_lines(macs))
 
 
-# -- casting -------------------------------------------------------------------------------------------
+# Casting
 
 
 def cast_by_code(
     by: Actor, proof: Proof, round_: Round, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
 ) -> receipts.Receipt | None:
-    """The ballot of whoever's code was typed. Run it in ``act(shared=True)``; the code is looked at under the lock.
+    """Cast the ballot of the voter whose code `proof` identifies, and return the receipt if the round gives one.
 
-    `by` is `VISITOR`, whoever is signed in: the journal must not join an account with another's letter.
+    Call within ``begin_write(shared=True)``; the code is checked again under the lock. `by` is always `VISITOR`, so
+    that the audit trail never links a signed-in account to another person's letter.
     """
     permit(by, "ballot.cast_by_code", round_.place_id, round_.path)
     require_in_time(round_, now)
@@ -130,7 +136,10 @@ def cast_by_code(
 
 
 def _use_letter(round_id: int, code_id: int) -> int:
-    """The voter of a letter in force; it serves again until closing, as an account does."""
+    """Mark a letter code as used and return its roll entry id. Raises `Refused` if it was cancelled.
+
+    The code can be used again until closing.
+    """
     used = (
         update(VotingCode)
         .where(VotingCode.id == code_id, VotingCode.round_id == round_id, VotingCode.cancelled_at.is_(None))
@@ -141,7 +150,7 @@ def _use_letter(round_id: int, code_id: int) -> int:
 
 
 def _use_checkin(round_id: int, checkin_id: int) -> int:
-    """The voter who was checked in; once."""
+    """Use up a booth code and return its roll entry id. Raises `Refused` if it was used or cancelled."""
     used = (
         update(BoothCheckin)
         .where(
@@ -163,10 +172,10 @@ def _use_checkin(round_id: int, checkin_id: int) -> int:
 _USE: Mapping[Kind, Callable[[int, int], int]] = {"letter_code": _use_letter, "booth": _use_checkin}
 
 
-# -- wrong codes -----------------------------------------------------------------------------------------
+# Wrong codes
 
 
 def note_wrong(by: Actor, keys: list[bytes], now: datetime) -> None:
-    """Remember a wrong code for the waiting rule. Which code it was is not kept."""
+    """Record a failed code attempt under the rate-limit `keys`. The code itself is not stored."""
     permit(by, "ballot.cast_by_code", 0, "")
     people_actions.record_attempts(keys, now)

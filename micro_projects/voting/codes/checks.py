@@ -1,4 +1,4 @@
-"""Invariant 4 of codes on the data: no mark without its code, no code that its run does not account for."""
+"""Check invariant 4 for voting codes: every mark has a code, and every code belongs to its published run."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ONE_BALLOT = "4 one ballot"
 
 
 def codes() -> Iterator[Finding]:
-    """Each run's codes are those it was disclosed with; the key they were made with is there while any is in force."""
+    """Report print runs whose stored codes differ from those published, and a missing key while codes are active."""
     macs: dict[int, list[bytes]] = defaultdict(list)
     for run_id, mac in db.session.execute(select(VotingCode.run_id, VotingCode.mac)):
         macs[run_id].append(mac)
@@ -44,7 +44,7 @@ def codes() -> Iterator[Finding]:
 
 
 def _said() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
-    """(Round, run) and (letters, root) of every disclosure that can still be read."""
+    """Yield ((round id, run number), (letter count, root)) for each readable log entry of a print run."""
     query = (
         select(LogEntry.subject_id, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -56,13 +56,13 @@ def _said() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
         try:
             facts: Any = canonical.load(body or b"")
         except ValueError:
-            continue  # changed bytes are invariant 12's to name
+            continue  # Tampered bytes are reported by the check of invariant 12.
         if round_id is not None and isinstance(facts, dict):
             yield (round_id, facts["run"]), (facts["letters"], facts["root"])
 
 
 def marks() -> Iterator[Finding]:
-    """A mark by letter or at a booth is of a voter whose code was used; a check-in lies within its shift."""
+    """Report letter or booth roll marks without a used code, and check-ins outside their shift's hours."""
     letter = exists().where(
         VotingCode.round_id == RollMark.round_id, VotingCode.entry_id == RollMark.entry_id, VotingCode.used
     )

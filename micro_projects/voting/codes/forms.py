@@ -1,4 +1,4 @@
-"""Shape of what is typed for codes and booths."""
+"""Forms for voting codes, voting letters and booths."""
 
 from __future__ import annotations
 
@@ -11,21 +11,21 @@ _CODE = {"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "f
 
 
 class LetterCode(Form):
-    """The code of a letter."""
+    """Entry of the code from a voting letter."""
 
     code = StringField(_l("投票码"), [required(), at_most(80)], render_kw=_CODE)
     submit = SubmitField(_l("下一步"))
 
 
 class BoothCode(Form):
-    """The one-time code, on a tablet."""
+    """Entry of a one-time code on a booth tablet."""
 
     code = StringField(_l("现场码"), [required(), at_most(40)], render_kw=_CODE)
     submit = SubmitField(_l("打开我的选票"))
 
 
 class FindVoter(Form):
-    """A voter at the counter or at a booth, by one of the two."""
+    """Search for a voter by ID number or household number."""
 
     national_id = StringField(
         _l("证件号码"), [at_most(40)], render_kw={"autocomplete": "off", "spellcheck": "false"}
@@ -35,7 +35,7 @@ class FindVoter(Form):
 
 
 class Letters(Form):
-    """The next letters of a grid; what was seen keeps two presses from printing two files."""
+    """Request to print a grid's next letters. `seen` is the latest run number, so a double click prints only once."""
 
     grid = HiddenField()
     seen = HiddenField()
@@ -43,7 +43,7 @@ class Letters(Form):
 
 
 class OpenShift(Form):
-    """Where a booth is, and when."""
+    """A booth shift's venue and hours."""
 
     venue = StringField(
         _l("地点"),

@@ -1,7 +1,7 @@
-"""The key that turns voting codes into what the database keeps: a file of its own, as the rounds' keys are.
+"""The HMAC key for voting codes, stored in its own file like the round keys.
 
-Who has the database alone cannot try codes on it; who has the file alone has no codes. Codes are looked up by their
-HMAC in an index: nothing is compared character by character, so time tells nothing.
+Codes cannot be guessed offline from the database alone, and the key file alone holds no codes. Codes are looked up
+by HMAC in an index, never compared character by character, so timing reveals nothing.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ def _path() -> Path:
 
 
 def make() -> None:
-    """Make the key when there is none. Call within an act: acts are serial, so it is made once."""
+    """Create the key file if it is missing. Call within a write transaction, so that it is created only once."""
     path = _path()
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -33,18 +33,18 @@ def make() -> None:
 
 
 def letter(code: str) -> bytes | None:
-    """The HMAC of a letter's plain code; None when no letter was ever made here."""
+    """Return the HMAC of a letter's plaintext code, or None if the key does not exist."""
     return _mac(_LETTER + code.encode())
 
 
 def letters(codes: Mapping[int, str]) -> dict[int, bytes]:
-    """The same of each of a run's, the key read once; after `make`."""
+    """Return the HMAC of each plaintext letter code by roll entry id, reading the key once. Call `make` first."""
     key = _path().read_bytes()
     return {entry: hmac.digest(key, _LETTER + code.encode(), "sha256") for entry, code in codes.items()}
 
 
 def booth(shift: str, code: str) -> bytes | None:
-    """The HMAC of a one-time code at the shift of that token: at another it is another."""
+    """Return the HMAC of a booth code, bound to the shift with token `shift`, or None if the key does not exist."""
     return _mac(b"booth\x00" + shift.encode() + b"\x00" + code.encode())
 
 

@@ -1,4 +1,4 @@
-"""A worker's page of voting letters: who is still to get one, printing them, printing again, one at the counter."""
+"""Workers' routes for voting letters: print by grid, reprint a run, or print one at the counter."""
 
 from __future__ import annotations
 
@@ -32,12 +32,14 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/rounds/<code>/letters")
 @allow("code.issue")
 def letters(code: str) -> Any:
-    """How many letters are printed and how many are still to be, grid by grid."""
+    """Show how many voting letters are printed and outstanding in each grid."""
     return _page(_mine(code), FindVoter(formdata=None), None)
 
 
 def _mine(code: str) -> Round:
-    """The round, when its letters are mine to print; refused otherwise."""
+    """Return the round. Raises `Refused` unless it allows letters, its roll is complete and the user may print
+    them.
+    """
     round_ = queries.round_or_404(code)
     permit(get_actor(), "code.issue", round_.place_id, round_.path)
     require("letter_code" in round_.channels.split() and not round_.without_vote, code_rules.NO_LETTERS)
@@ -69,7 +71,7 @@ def _page(
 @bp.post("/rounds/<code>/letters")
 @allow("code.issue")
 def print_letters(code: str) -> Any:
-    """The next letters of a grid: the file is the answer, once, and is kept nowhere."""
+    """Print a grid's next batch of letters and return the PDF, which is never stored."""
     round_, form = _mine(code), Letters()
     grid = parse_integer(form.grid.data or "")
     try:
@@ -83,7 +85,7 @@ def print_letters(code: str) -> Any:
 @bp.post("/rounds/<code>/letters/<int:number>/again")
 @allow("code.issue")
 def print_again(code: str, number: int) -> Any:
-    """A run whose file was not received: its voters get new codes, the old ones end."""
+    """Reprint a run whose PDF was not received: its voters get new codes and the old ones are cancelled."""
     round_, form = _mine(code), Letters()
     try:
         _require_seen(round_, form)
@@ -95,7 +97,7 @@ def print_again(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/letters/find")
 @allow("code.issue")
 def find_for_letter(code: str) -> Any:
-    """Voters of a household, or of a document; in the body of the request, never in an address."""
+    """Search for voters by household or ID number. Uses POST so that neither appears in a URL."""
     round_, form = _mine(code), FindVoter()
     return _page(round_, form, code_pages.found(round_.id, form))
 
@@ -103,7 +105,7 @@ def find_for_letter(code: str) -> Any:
 @bp.post("/rounds/<code>/letters/one")
 @allow("code.issue")
 def print_one(code: str) -> Any:
-    """One letter for somebody at the counter, whose identity the worker saw; an earlier one ends."""
+    """Print one letter for a voter identified at the counter, cancelling their earlier code."""
     round_ = _mine(code)
     try:
         to = code_queries.recipient(round_.id, request.form.get("entry", ""))
@@ -113,13 +115,16 @@ def print_one(code: str) -> Any:
 
 
 def _require_seen(round_: Round, form: Letters) -> None:
-    """Two presses print one file: whoever presses has seen the newest run."""
+    """Raise `Refused` if a run was printed since the form was rendered, so that a double click prints only once."""
     newest = code_queries.next_number(CodeRun, round_.id) - 1
     require(form.seen.data == str(newest), code_rules.LETTER_AGAIN)
 
 
 def _printed(round_: Round, to: Sequence[Recipient], *, again: bool) -> Response:
-    """Draw codes, print them, put them in force, send the file. Typesetting is slow: it is done before the act."""
+    """Generate codes, typeset the letters, activate the codes and return the PDF.
+
+    Typesetting is slow, so it happens before the write transaction.
+    """
     code_actions.require_printable(round_, now())
     require(to, code_rules.NOTHING_TO_PRINT)
     codes = {one.entry_id: base32.generate_code(LETTER_LENGTH) for one in to}

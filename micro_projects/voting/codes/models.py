@@ -1,4 +1,4 @@
-"""Voting without an account: printed codes and their runs; booths, their shifts and who was checked in."""
+"""Models for voting without an account: letter codes and their print runs, booth shifts and check-ins."""
 
 from datetime import datetime
 
@@ -11,7 +11,7 @@ from micro_projects.extensions import Base
 
 
 class CodeRun(Base):
-    """One printing of letters (一批投票信): how many, and the root of their codes' hashes, as disclosed."""
+    """A print run of voting letters (一批投票信): its size and the published Merkle root of its code HMACs."""
 
     __tablename__ = "code_run"
     __table_args__ = (
@@ -22,17 +22,20 @@ class CodeRun(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"))
     number: Mapped[int]
-    """The how-many-eth of its round."""
+    """Sequence number within the round."""
     letters: Mapped[int]
     cancelled: Mapped[int]
-    """How many earlier codes of the same voters it cancelled."""
+    """How many earlier codes of the same voters this run cancelled."""
     root: Mapped[bytes]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
 
 
 class VotingCode(Base):
-    """A letter's code (投票码), of which only an HMAC is kept. One in force per voter; it never moves to another."""
+    """A voting letter's code (投票码), stored only as an HMAC.
+
+    A voter has at most one active code; it is never reassigned.
+    """
 
     __tablename__ = "voting_code"
     __table_args__ = (
@@ -54,11 +57,11 @@ class VotingCode(Base):
     mac: Mapped[bytes] = mapped_column(unique=True)
     cancelled_at: Mapped[datetime | None]
     used: Mapped[bool]
-    """Whether a ballot was cast by it; not when: that would say when its voter cast."""
+    """Whether a ballot was cast with it. No timestamp is stored, as it would reveal when the voter cast."""
 
 
 class BoothShift(Base):
-    """A worker's hours with a tablet at a place (投票点), announced before they begin."""
+    """A booth shift (投票点): a worker with a tablet at a venue, during hours announced in advance."""
 
     __tablename__ = "booth_shift"
     __table_args__ = (
@@ -70,28 +73,28 @@ class BoothShift(Base):
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"))
     number: Mapped[int]
     token: Mapped[str] = mapped_column(unique=True)
-    """The tablet's address; random, so that only who stands at the booth can try a code."""
+    """The token in the tablet's URL; random, so that only people at the booth can try a code."""
     venue: Mapped[str]
     starts_at: Mapped[datetime]
     ends_at: Mapped[datetime]
-    """Earlier when the booth had to close."""
+    """The end of the shift; see `until` for a booth closed early."""
     opened_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     opened_at: Mapped[datetime]
     closed_at: Mapped[datetime | None]
 
     @property
     def taken_back(self) -> bool:
-        """Closed before it began."""
+        """Whether the shift was cancelled before it began."""
         return self.closed_at is not None and self.closed_at < self.starts_at
 
     @property
     def until(self) -> datetime:
-        """When it closes or closed; of one taken back, when it would have."""
+        """The actual or planned closing time; for a cancelled shift, the planned one."""
         return self.ends_at if self.taken_back else self.closed_at or self.ends_at
 
 
 class BoothCheckin(Base):
-    """A voter whose identity a worker saw at a booth; the one-time code (现场码) given for the tablet, as an HMAC."""
+    """A voter's check-in at a booth, with the HMAC of the one-time tablet code (现场码)."""
 
     __tablename__ = "booth_checkin"
     __table_args__ = (
@@ -109,7 +112,7 @@ class BoothCheckin(Base):
     at: Mapped[datetime]
     expires_at: Mapped[datetime]
     cancelled_at: Mapped[datetime | None]
-    """A later check-in of the same voter took its place."""
+    """When a later check-in of the same voter replaced this one."""
     used: Mapped[bool]
 
 
@@ -123,7 +126,7 @@ _STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
 _ROUND_OF_RUN = "(SELECT round_id FROM code_run WHERE id = NEW.run_id)"
 _ROUND_OF_SHIFT = "(SELECT round_id FROM booth_shift WHERE id = NEW.shift_id)"
 _SAME = "NEW.round_id <> OLD.round_id OR NEW.entry_id <> OLD.entry_id OR NEW.mac <> OLD.mac"
-# Cancelled once and for good; used once and for good, and never after it was cancelled.
+# Cancelling and using are irreversible, and a cancelled code cannot be used.
 _ONCE = (
     "(OLD.cancelled_at IS NOT NULL AND (NEW.cancelled_at IS NULL OR NEW.cancelled_at <> OLD.cancelled_at)) "
     "OR (OLD.used AND NOT NEW.used) OR (NEW.used AND NOT OLD.used AND OLD.cancelled_at IS NOT NULL)"
@@ -174,8 +177,7 @@ add_check_trigger(
         f"OR NEW.expires_at <> OLD.expires_at OR {_ONCE}"
     ),
 )
-# A mark of these channels is of a voter whose code was used: no ballot by letter without a letter, none at a booth
-# without a check-in (invariant 4).
+# A letter or booth roll mark requires a used code or check-in of that voter (invariant 4).
 for _when in ("INSERT", "UPDATE"):
     add_check_trigger(
         f"roll_mark_by_code_{_when.lower()}",

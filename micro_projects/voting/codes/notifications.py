@@ -1,4 +1,4 @@
-"""What is written to voters about codes: so that nobody can use one in their name unnoticed. Never about a ballot."""
+"""Notify voters when a code is issued in their name, so that misuse is noticed. Never mentions ballot content."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ CHECKED_IN_HOME = N_(
 
 
 def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
-    """To whom a single letter was printed for, at the counter; or to everybody of the household that has the vote."""
+    """Notify the voter, or the whole household, that a voting letter was printed for them at the counter."""
     text = PRINTED_HOME if round_.unit == "household" else PRINTED
     send_notification(
         people, build_message(text, round=round_.code), f"/rounds/{round_.code}", now, at_once=True
@@ -35,7 +35,7 @@ def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
 
 
 def checked_in(people: Sequence[int], round_: Round, shift: BoothShift, now: datetime) -> None:
-    """To whom was checked in at a booth, or their household."""
+    """Notify the voter, or the whole household, of a check-in at a booth."""
     text = CHECKED_IN_HOME if round_.unit == "household" else CHECKED_IN
     send_notification(
         people,

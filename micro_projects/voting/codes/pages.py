@@ -1,4 +1,4 @@
-"""What pages of codes share: a worker finds a voter; what voters see is kept by no cache and tells no other site."""
+"""Helpers for code pages: the workers' voter search, and no-cache and no-referrer responses for voters."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def finding(
     refused: Refused | None = None,
     **shown: Any,
 ) -> Response:
-    """A worker's page with voters to be found on it; `voters` None: nobody was looked for."""
+    """Render a worker's page that has a voter search. `voters` is None if no search was made."""
     page = render_template(
         template,
         round=round_,
@@ -43,7 +43,7 @@ def finding(
 
 
 def found(round_id: int, form: FindVoter) -> list[Voter]:
-    """Voters of a household, or of a document; with neither field filled, the fields say so."""
+    """Return the voters matching the form's household or ID number; an empty list if the form is invalid."""
     if not form.validate():
         return []
     number = (form.national_id.data or "").upper()
@@ -53,11 +53,11 @@ def found(round_id: int, form: FindVoter) -> list[Voter]:
 
 
 def private(answer: Response) -> Response:
-    """No page of a code tells another site where its reader came from."""
+    """Set ``Referrer-Policy: no-referrer`` on the response and return it."""
     answer.headers["Referrer-Policy"] = "no-referrer"
     return answer
 
 
 def unkept(answer: Any) -> Response:
-    """Kept by no cache, and private."""
+    """Return the page as a response with no-store and no-referrer headers."""
     return private(ballot_pages.build_uncached_response(answer))

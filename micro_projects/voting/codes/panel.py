@@ -1,4 +1,4 @@
-"""On a round's page: how to vote without an account, where the booths are, and how many codes were given."""
+"""The round page's panel on voting without an account: letters, booths and counts of codes issued."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from micro_projects.web.access import may
 
 
 def without_account(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
-    """Two statements, one after closing; nothing where residents do not cast here, or by neither way."""
+    """Render the letters and booths panel, or return None if residents cannot vote that way in this round.
+
+    Two queries; one after closing.
+    """
     ways = {"letter_code", "booth"} & set(round_.channels.split())
     if round_.imported or round_.resolve_by != "residents" or round_.state == "void" or not ways:
         return None

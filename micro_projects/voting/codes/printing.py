@@ -1,4 +1,4 @@
-"""The letters of a run: one A4 page per voter in large print, made once, in memory, and kept nowhere."""
+"""Typeset voting letters: one large-print A4 page per voter, generated in memory and never stored."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 ADDRESS = "/vote"
-"""Short, because it is typed from paper."""
+"""Path of the code entry page; short, because voters type it from paper."""
 
 
 def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], now: datetime) -> bytes:
-    """The PDF of these voters' letters; `codes` by roll entry. Two statements, and a page in about 10 ms."""
+    """Return the PDF of these voters' letters; `codes` is keyed by roll entry id. Two queries, about 10 ms a page."""
     names = people.secrets([one.person_id for one in to], "name")
     with force_chinese():
         data = _said(round_, now)
@@ -40,7 +40,7 @@ def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], no
 
 
 def sent(made: bytes, name: str) -> Response:
-    """The file, sent once: no cache keeps it, and neither does the server."""
+    """Return the PDF as an uncached download named `name`."""
     answer = Response(made, mimetype="application/pdf")
     save_as(answer, f"{name}.pdf")
     answer.headers["Cache-Control"] = "no-store"
@@ -48,14 +48,14 @@ def sent(made: bytes, name: str) -> Response:
 
 
 def on_this_server(path: str) -> str:
-    """A path as an address for paper or a square code."""
+    """Return the absolute URL of `path`, for print or a QR code."""
     return f"{current_app.extensions['settings'].base_url}{path}"
 
 
 def _letter(to: Recipient, name: str, code: str) -> dict[str, Any]:
     where = _("%(grid)s，%(household)s", grid=to.grid, household=to.household) if to.grid else to.household
     grouped = base32.grouped(code, LETTER_GROUP)
-    # after the # nothing is sent to a server or kept in its logs
+    # The code goes in the URL fragment, which browsers do not send and servers therefore cannot log.
     return {
         "name": name,
         "where": where,
@@ -85,7 +85,7 @@ def _days(round_: Round, now: datetime) -> dict[str, str]:
 
 
 def _said(round_: Round, now: datetime) -> dict[str, Any]:
-    """What every letter of the round says."""
+    """Return the template texts common to all of the round's letters."""
     place = queries.place_of(round_)
     plain = readable(on_this_server(ADDRESS)).partition("://")[2]
     explanation = readable(on_this_server(secrecy.PATH)).partition("://")[2]

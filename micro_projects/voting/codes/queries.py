@@ -1,4 +1,4 @@
-"""Reading voting codes: who is to get one, which runs were printed, what a typed code belongs to, the figures."""
+"""Queries for voting codes: recipients, print runs, code lookup, voter search and counts."""
 
 from __future__ import annotations
 
@@ -38,13 +38,16 @@ from micro_projects.voting.rounds.households import VOTES, channel_of, of_its_pl
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 MOST_FOUND = 50
-"""Of one household."""
+"""Maximum number of voters returned by a search."""
 NEWEST_RUNS = 200
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
 
 
 def _there(query: Select[int], *own: Any) -> ColumnElement[bool]:
-    """Looked up for each voter, like `channel_of`: of EXISTS PostgreSQL makes a join, planned by older numbers."""
+    """Return an EXISTS-like condition written as a correlated scalar subquery, as in `channel_of`.
+
+    PostgreSQL would turn a real EXISTS into a join planned from stale statistics.
+    """
     return query.correlate_except(*own).scalar_subquery().is_not(None)
 
 
@@ -60,11 +63,14 @@ TO_PRINT = and_(
     VOTES,
     ~_there(_OPEN.where(Account.person_id == _THEIRS.scalar_subquery()), Account),
 )
-"""Who gets a letter without asking: no account, none yet, and no paper handed in, which nothing replaces."""
+"""Condition for getting a letter unasked: no account, no active letter and no paper ballot (which is final)."""
 
 
 def account(round_id: int, now: datetime | None = None) -> CodeAccount:
-    """The figures of a round, in one statement. Without `now` (after closing) what was not used has lapsed."""
+    """Count a round's letter and booth codes by status, in one query.
+
+    Without `now`, all unused booth codes count as lapsed.
+    """
     return CodeAccount(*db.session.execute(*_account(round_id, now, closed=now is None)).one())
 
 
@@ -95,19 +101,19 @@ def _account(round_id: int, now: datetime | None, *, closed: bool) -> Executable
 
 
 def disclosed(round_: Round) -> dict[str, dict[str, int]]:
-    """What is disclosed of a closed round's codes; nothing where no code was of use."""
+    """Return the code counts to publish for a closed round; empty if it had neither letters nor booths."""
     if not {"letter_code", "booth"} & set(round_.channels.split()):
         return {}
     return {"voting_codes": asdict(account(round_.id))}
 
 
 def number_of(condition: ColumnExpressionArgument[bool]) -> ColumnElement[int]:
-    """How many rows are so; 0 for none."""
+    """Return a SQL expression counting the rows that meet `condition`; 0 if there are none."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
 class Recipient(NamedTuple):
-    """A voter to whom a letter goes, with what the roll holds."""
+    """The addressee of a voting letter, with household and grid from the roll."""
 
     entry_id: int
     person_id: int
@@ -116,13 +122,13 @@ class Recipient(NamedTuple):
 
 
 def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
-    """The next who get a letter in a grid (None: those in no grid), by household."""
+    """Return up to `limit` voters still due a letter in a grid (None: voters in no grid), in door-number order."""
     query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id, of_its_place(round_id))
     return _at_home(round_id, _by_door(query)[:limit])
 
 
 def of_run(run: CodeRun) -> list[Recipient]:
-    """Those whose code of this run is still in force: who needs another when its file was not received."""
+    """Return the voters whose code from this run is still active and who have not voted on paper, for a reprint."""
     live = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
     return _at_home(run.round_id, _by_door(_recipients(run.round_id).where(live, ~ON_PAPER)))
 
@@ -133,7 +139,10 @@ def _by_door(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
 
 
 def _at_home(round_id: int, to: list[Recipient]) -> list[Recipient]:
-    """A household's letter does not follow its first member, who may have moved, left or died."""
+    """In a household round, readdress each letter to a member who still lives there.
+
+    The member under whom the household votes may have moved, left or died.
+    """
     if db.session.get_one(Round, round_id).unit != "household":
         return to
     stayed = who_stayed(round_id, [one.entry_id for one in to])
@@ -145,14 +154,20 @@ def _at_home(round_id: int, to: list[Recipient]) -> list[Recipient]:
 
 
 def recipient(round_id: int, entry_code: str) -> Recipient:
-    """Whoever votes by the roll entry of that public code, or with its household; refused when there is none."""
+    """Return the letter recipient for a roll entry's public code.
+
+    Raises `Refused` if the entry has no vote in the round.
+    """
     own = _recipients(round_id, row_of(round_id, RollEntry.id))
     row = db.session.execute(own.where(RollEntry.code == entry_code)).first()
     return Recipient(*require_found(row, code_rules.NO_VOTER))
 
 
 def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
-    """Those on the round's roll; `voter`: under which of its rows an entry votes, when not its own alone."""
+    """Select the round's voters as `Recipient` rows.
+
+    `voter` maps an entry to the entry it votes under (default: itself).
+    """
     grid = aliased(Place)
     return (
         select(RoundVoter.entry_id, RollEntry.person_id, RollEntry.household, grid.name)
@@ -164,7 +179,7 @@ def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Selec
 
 
 class Area(NamedTuple):
-    """A grid's voters and letters. `waiting`: how many are still to be printed."""
+    """A grid's counts of voters, accounts and letters. `waiting`: letters still to be printed."""
 
     grid_id: int | None
     name: str | None
@@ -175,7 +190,7 @@ class Area(NamedTuple):
 
 
 def areas(round_id: int) -> list[Area]:
-    """Every grid of the round's roll, one statement."""
+    """Return voter and letter counts for each grid on the round's roll, in one query."""
     return [Area(*row) for row in db.session.execute(*_select_areas(round_id))]
 
 
@@ -200,7 +215,7 @@ def _select_areas(round_id: int) -> Select[int | None, str, int, int, int, int]:
 
 
 class Run(NamedTuple):
-    """A run as its list shows it. `live`: how many of its codes are in force."""
+    """A print run with the name of the worker who printed it. `live`: how many of its codes are active."""
 
     run: CodeRun
     by: str
@@ -208,7 +223,10 @@ class Run(NamedTuple):
 
 
 def runs(round_id: int) -> list[Run]:
-    """The newest, and of older ones each of several letters with a code in force: newest first, one statement."""
+    """Return the latest `NEWEST_RUNS` print runs, plus older multi-letter runs with an active code, newest first.
+
+    One query.
+    """
     return [Run(*row) for row in db.session.execute(*_select_runs(round_id))]
 
 
@@ -227,36 +245,36 @@ def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def run_or_404(round_id: int, number: int) -> CodeRun:
-    """A run by its number; refused when there is none."""
+    """Return the round's print run with this number. Raises `Refused` (404) if there is none."""
     query = select(CodeRun).where(CodeRun.round_id == round_id, CodeRun.number == number)
     return require_found(db.session.scalar(query), code_rules.NO_RUN)
 
 
 def next_number(table: Any, round_id: int) -> int:
-    """The number of a round's next run, or shift."""
+    """Return the round's next sequence number in `table` (`CodeRun` or `BoothShift`)."""
     return (db.session.scalar(select(func.max(table.number)).where(table.round_id == round_id)) or 0) + 1
 
 
-# -- a typed code ----------------------------------------------------------------------------------------
+# Code lookup
 
 
 def typed(code: str) -> VotingCode | None:
-    """The letter of a plain code, cancelled or not; None when there is none."""
+    """Return the stored code matching a plaintext letter code, even if cancelled, or None."""
     mac = code_keys.letter(code)
     return None if mac is None else db.session.scalar(select(VotingCode).where(VotingCode.mac == mac))
 
 
 def public_name_of(entry_id: int) -> str:
-    """Whose ballot it is, as others read their name."""
+    """Return the public name of the person on a roll entry, or an empty string."""
     query = select(Person.public_name).join(RollEntry, RollEntry.person_id == Person.id)
     return db.session.scalar(query.where(RollEntry.id == entry_id)) or ""
 
 
-# -- finding a voter at the counter or at a booth -----------------------------------------------------------
+# Voter search at the counter or a booth
 
 
 class Voter(NamedTuple):
-    """A voter of the round as a worker finds them."""
+    """A voter in a worker's search results."""
 
     entry_id: int
     code: str
@@ -266,16 +284,16 @@ class Voter(NamedTuple):
     account: bool
     letter: bool
     channel: str | None
-    """By which channel a ballot is recorded, if one is: never what it says."""
+    """The channel through which a ballot is recorded, or None. Never the ballot's content."""
 
 
 def _person_with(number: str) -> int | None:
-    """As it was typed; else without spaces and with narrow signs."""
+    """Return the id of the person with this ID number, tried as typed and then normalised, or None."""
     return people.person_with("national_id", number) or people.person_with("national_id", compact(number))
 
 
 def voters(round_id: int, *, household: str = "", national_id: str = "", code: str = "") -> list[Voter]:
-    """Those of a household, with that document's number, or of that entry."""
+    """Find the round's voters by ID number, roll entry code or household; at most `MOST_FOUND`."""
     person = _person_with(national_id) if national_id else None
     if not (household or code or person):
         return []

@@ -1,4 +1,4 @@
-"""What a voting code is, how long it holds, and when it is refused: pure."""
+"""Pure rules for voting codes: format, lifetime, rate limits and errors."""
 
 from __future__ import annotations
 
@@ -12,25 +12,25 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.rounds.rules import ROUND_VOID
 
 LETTER_LENGTH, LETTER_GROUP = 18, 3
-"""Six groups of three; 84.8 random bits and the check: more than anybody can try."""
+"""Six groups of three characters: 84.8 random bits plus a check character, too many to guess."""
 BOOTH_LENGTH, BOOTH_GROUP = 8, 4
-"""34.8 random bits: `BOOTH_TRIES` wrong ones hit one of twenty codes in force once in 25 million times."""
+"""34.8 random bits: `BOOTH_TRIES` guesses hit one of twenty active codes with a chance of 1 in 25 million."""
 MOST_LETTERS = 200
-"""In one file: what a worker can fold and seal in a morning, and can print again when it jams."""
+"""Letters per PDF: what a worker can fold and seal in a morning, or reprint after a paper jam."""
 BOOTH_LIFE = timedelta(minutes=15)
 TICKET_LIFE = timedelta(minutes=15)
-"""From a code being typed to its ballot being cast."""
+"""Time allowed between typing a code and casting the ballot."""
 LETTER_TRIES, ALL_TRIES, BOOTH_TRIES = 10, 2_000, 60
-"""Wrong codes within `community.people.rules.WINDOW` from one address, from everywhere, at one tablet."""
+"""Wrong codes allowed within `community.people.rules.WINDOW`: per IP address, in total, and per tablet."""
 LATE_ENTRY = timedelta(minutes=10)
-"""A shift may be entered so late after it began."""
+"""How long after its start a shift may still be announced."""
 
 Kind = Literal["letter_code", "booth"]
 
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """What proves who votes: a code that was typed and found. `kind` is the channel, `id` its row."""
+    """A verified code that identifies the voter. `kind` is the channel, `id` the code's or check-in's row id."""
 
     kind: Kind
     id: int
@@ -137,19 +137,19 @@ NO_VOTER = Refusal(
 
 
 def require_typed(typed: str, length: int) -> str:
-    """The plain code; refused when it was mistyped, without anything being looked up."""
+    """Return the normalised code. Raises `Refused` if its length or check character is wrong; no lookup is made."""
     code = base32.normalize_code(typed)
     require(base32.is_valid_code(code, length), MISTYPED, length=length)
     return code
 
 
 def before_closing(state: str, closes_at: datetime, now: datetime) -> bool:
-    """Whether what leads to voting by a code may still be made ready: from freezing until closing."""
+    """Return whether the round is frozen or open and not past closing, so letters and booths can still be prepared."""
     return state in ("frozen", "open") and now < closes_at
 
 
 def require_letters(channels: str, state: str, closes_at: datetime, now: datetime) -> None:
-    """Letters are printed for rounds that allow them, from freezing until closing."""
+    """Raise `Refused` unless the round allows voting letters and is between freezing and closing."""
     require("letter_code" in channels.split(), NO_LETTERS)
     require(state != "void", ROUND_VOID)
     require(before_closing(state, closes_at, now), LETTERS_OVER, closes=closes_at)
@@ -158,7 +158,9 @@ def require_letters(channels: str, state: str, closes_at: datetime, now: datetim
 def require_hours(
     starts: datetime, ends: datetime, opens_at: datetime, closes_at: datetime, now: datetime
 ) -> None:
-    """A shift lies within the time of voting, and is announced before it begins (or hardly later)."""
+    """Raise `Refused` unless the shift lies within the voting period, is not over, and began at most `LATE_ENTRY`
+    ago.
+    """
     within = opens_at <= starts < ends <= closes_at
     require(
         within and starts >= now - LATE_ENTRY and ends > now, WRONG_HOURS, opens=opens_at, closes=closes_at
@@ -166,7 +168,7 @@ def require_hours(
 
 
 class Hours(Protocol):
-    """A shift, as announced and as closed before its time."""
+    """A shift's announced hours and, if it was closed early, when."""
 
     @property
     def starts_at(self) -> datetime: ...
@@ -177,23 +179,23 @@ class Hours(Protocol):
 
 
 def staffed(shift: Hours, now: datetime) -> bool:
-    """Whether somebody is at a booth now."""
+    """Return whether the shift is in progress and has not been closed."""
     return shift.closed_at is None and shift.starts_at <= now < shift.ends_at
 
 
 def receives(state: str, shift: Hours, now: datetime) -> bool:
-    """Whether voters are checked in there now."""
+    """Return whether the booth accepts check-ins now: the round is open and the shift is in progress."""
     return state == "open" and staffed(shift, now)
 
 
 def expires(now: datetime, *ends: datetime) -> datetime:
-    """Until when a one-time code may be typed: a quarter of an hour, never beyond the shift or the round."""
+    """Return a booth code's expiry: 15 minutes from now, capped by `ends` (the end of the shift and of the round)."""
     return min(now + BOOTH_LIFE, *ends)
 
 
 @dataclass(frozen=True, slots=True)
 class CodeAccount:
-    """How many codes were given and what became of them; never whose."""
+    """A round's counts of letter and booth codes by status. Names no voters."""
 
     letters_issued: int
     letters_cancelled: int
@@ -204,10 +206,10 @@ class CodeAccount:
 
     @property
     def checkins_live(self) -> int:
-        """Given, neither used nor lapsed yet: none after closing."""
+        """The number of booth codes neither used nor lapsed; 0 after closing."""
         return self.checkins - self.checkins_used - self.checkins_lapsed
 
 
 def root_lines(macs: Collection[bytes]) -> list[bytes]:
-    """The HMACs of a run in the order in which its root takes them: ascending, so that it tells nothing."""
+    """Return a run's HMACs in Merkle leaf order: sorted, so that the order reveals nothing."""
     return sorted(macs)

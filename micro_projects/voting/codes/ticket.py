@@ -1,8 +1,7 @@
-"""The ticket between typing a code and casting: a short signed cookie, no sign-in, that says only which code it was.
+"""The ballot ticket: a short-lived signed cookie that records which voting code was typed. It is not a sign-in.
 
-It goes to the addresses below its own path only, not to scripts and not with requests from other sites, holds for
-`rules.TICKET_LIFE`, and is taken back when the ballot is cast or the voter leaves; once somebody signs out it
-holds no more. The act looks at the code again.
+The cookie is path-scoped, HttpOnly and SameSite=Strict. It lasts `rules.TICKET_LIFE`, is deleted when the voter
+casts or leaves, and becomes invalid on sign-out. The code is checked again when the ballot is cast.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ COOKIE = "ballot-ticket"
 
 
 def begin(answer: Response, proof: Proof, path: str, now: datetime) -> None:
-    """Let whoever gets this answer go on to the ballot."""
+    """Set the ticket cookie on the response, admitting its holder to the ballot under `path`."""
     answer.set_cookie(
         COOKIE,
         str(_signer().dumps([proof.kind, proof.id, path, now.timestamp()])),
@@ -32,7 +31,9 @@ def begin(answer: Response, proof: Proof, path: str, now: datetime) -> None:
 
 
 def current(kind: Kind, path: str, now: datetime) -> Proof | None:
-    """What this request's cookie proves at `path`; None when there is none, it is not ours, or its time is over."""
+    """Return the proof in this request's ticket cookie, or None if it is missing, invalid, expired or for another
+    path.
+    """
     try:
         said, id_, where, began = _signer().loads(request.cookies.get(COOKIE, ""))
     except (BadSignature, ValueError, TypeError):
@@ -43,7 +44,7 @@ def current(kind: Kind, path: str, now: datetime) -> Proof | None:
 
 
 def end(answer: Response, path: str) -> None:
-    """Take it back."""
+    """Delete the ticket cookie."""
     answer.delete_cookie(
         COOKIE,
         path=path,

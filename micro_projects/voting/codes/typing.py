@@ -1,7 +1,7 @@
-"""A code as it is typed: mistyped, unknown, too often unknown, no longer in force; or found.
+"""Verify typed voting codes, with rate limits on wrong ones.
 
-A right code is always let through, however many wrong ones came from the same address: nobody locks a voter out. What
-is limited is how often a wrong one is looked up and remembered.
+A correct code is always accepted, however many wrong ones came from the same IP address, so nobody can lock a voter
+out. The limits apply only to wrong codes.
 """
 
 from __future__ import annotations
@@ -24,7 +24,10 @@ from micro_projects.web.transactions import begin_attempt
 
 
 def letter(typed: str, address: str) -> VotingCode:
-    """The letter of a typed code whose voter may cast now; `address` is where the request came from."""
+    """Return the stored code for a typed letter code. `address` is the client IP, used for rate limiting.
+
+    Raises `Refused` if the code is mistyped, unknown or cancelled, or its voter cannot cast now.
+    """
     code = code_rules.require_typed(typed, code_rules.LETTER_LENGTH)
     row = code_queries.typed(code)
     if row is None:
@@ -35,7 +38,10 @@ def letter(typed: str, address: str) -> VotingCode:
 
 
 def booth(shift: BoothShift, typed: str) -> BoothCheckin:
-    """The check-in of a code typed on that shift's tablet, in force still."""
+    """Return the check-in for a code typed on the shift's tablet.
+
+    Raises `Refused` if the code is mistyped, unknown, used or lapsed, or its voter cannot cast now.
+    """
     code = code_rules.require_typed(typed, code_rules.BOOTH_LENGTH)
     row = booth_queries.typed(shift, code)
     if row is None:
@@ -49,7 +55,10 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
 
 
 def _require_voting(round_id: int, entry_id: int) -> None:
-    """In time, and no paper handed in: told before the ballot is filled in. The act asks again."""
+    """Raise `Refused` if the round is not open or the voter cannot cast, before the ballot is filled in.
+
+    Casting checks this again.
+    """
     round_ = queries.by_id(round_id)
     require_in_time(round_, now())
     mine = queries.mine(round_id, entry_id)
@@ -58,7 +67,10 @@ def _require_voting(round_id: int, entry_id: int) -> None:
 
 
 def _wrong(limits: Mapping[str, int]) -> Refused:
-    """A code that nobody has: remembered under each key, or where there are too many already, only refused."""
+    """Record an unknown code under each rate-limit key and return the error to raise.
+
+    Once a limit is reached nothing is recorded and the error asks the user to wait.
+    """
     keys = {people.vault().index("code_attempt", key): most for key, most in limits.items()}
     minutes = max(_minutes(key, most, now()) for key, most in keys.items())
     if minutes:

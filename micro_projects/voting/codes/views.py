@@ -1,4 +1,4 @@
-"""Voting with the code of a letter, without an account: typing it, then the ballot's pages as everybody has them."""
+"""Routes for voting with a letter code, without an account: code entry, then the shared ballot pages."""
 
 from __future__ import annotations
 
@@ -39,14 +39,17 @@ PATH = "/vote"
 @bp.get(PATH)
 @allow("ballot.cast_by_code")
 def code_start() -> Any:
-    """Where a code is typed; a link in a square code brings it behind the ``#``, which no server is sent."""
+    """Show the code entry page.
+
+    The letter's QR code passes the code in the URL fragment, which is not sent to the server.
+    """
     return _start(LetterCode(formdata=None))
 
 
 @bp.post(PATH)
 @allow("ballot.cast_by_code")
 def code_typed() -> Any:
-    """A right code leads to its ballot; a wrong one stays in the field with what is wrong."""
+    """Check a typed letter code: redirect to the ballot if it is valid, else redisplay it with the error."""
     form = LetterCode()
     if not form.validate():
         return _start(form, 422)
@@ -59,7 +62,7 @@ def code_typed() -> Any:
 
 
 def to_ballot(letter: VotingCode) -> Response:
-    """On to the ballot of a letter whose code was typed; the receipt of the voter before goes."""
+    """Issue the ticket for a verified letter code, clear the previous voter's receipt and redirect to the ballot."""
     take_back(url_for("voting.code_cast"), now())
     answer = unkept(redirect(url_for("voting.code_ballot"), 303))
     code_ticket.begin(answer, Proof("letter_code", letter.id), PATH, now())
@@ -74,7 +77,7 @@ def _start(form: LetterCode, status: int = 200) -> Response:
 
 
 class Shown(NamedTuple):
-    """Whose ballot a request is about, and its pages."""
+    """The context of a ballot cast by code: the proof, the round and the page URLs."""
 
     proof: Proof
     round: Round
@@ -82,7 +85,10 @@ class Shown(NamedTuple):
 
 
 def _shown() -> Shown:
-    """Whose ballot this request is about; refused when no code was typed, too long ago, or another since."""
+    """Return this request's ballot context.
+
+    Raises `Refused` if the ticket is missing, expired or for another letter.
+    """
     proof = require_found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
     require(is_unchanged(proof.id), code_rules.OTHER_LETTER)
     record_version(proof.id)
@@ -103,7 +109,7 @@ def _way(mine: Mine, voter: str = "") -> Way:
 
 
 def _whose(round_: Round, name: str) -> str:
-    """Whose letter it is; said more plainly to somebody who is signed in as another."""
+    """Return the sentence naming the letter's voter; more explicit if someone is signed in."""
     if round_.unit == "household":
         return str(_("这是%(name)s一家的选票。一户一票，家里谁来投都行；请只投自己家的信。", name=name))
     me = get_actor_or_none()
@@ -121,7 +127,7 @@ def _whose(round_: Round, name: str) -> str:
 @bp.get(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
 def code_ballot() -> Any:
-    """The ballot, nothing chosen yet; back to typing when no code was typed."""
+    """Show an empty ballot, or redirect to code entry if there is no ticket."""
     if code_ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
     at = _shown()
@@ -131,7 +137,7 @@ def code_ballot() -> Any:
 @bp.post(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
 def code_step() -> Any:
-    """Filter, compare, or look at one's choices before casting; nothing is written."""
+    """Filter, compare or review the submitted choices. Writes nothing."""
     at = _shown()
     return private(ballot_pages.step(at.round, BallotForm(), at.way))
 
@@ -139,19 +145,22 @@ def code_step() -> Any:
 @bp.post(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
 def code_cast() -> Any:
-    """Cast. The page it leads to shows the receipt; to cast again the code is typed again."""
+    """Cast the ballot and redirect to the receipt. Casting again requires typing the code again."""
     return cast(_shown(), PATH)
 
 
 @bp.get(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
 def code_was_cast() -> Any:
-    """The ballot as it was just cast; after a while, and once another code is typed, the start."""
+    """Show the receipt; redirect to code entry once it has expired or another code was typed."""
     return was_cast(_way(Mine(True, "letter_code")))
 
 
 def cast(at: Shown, start: str) -> Response:
-    """Cast by a code that was typed at `start`; what is on the ballot may be changed first."""
+    """Cast the submitted ballot by code and delete the ticket cookie scoped to `start`.
+
+    Renders the ballot again if the voter asked to change it or casting is refused.
+    """
     form = BallotForm()
     if form.change.data:
         return private(ballot_pages.choosing(at.round, form, at.way))
@@ -169,7 +178,7 @@ def cast(at: Shown, start: str) -> Response:
 
 
 def was_cast(way: Way) -> Response:
-    """The ballot that was just cast with a code; back to the start when its time is over."""
+    """Show the receipt of the ballot just cast by code, or redirect to the start page if it has expired."""
     ballot = kept.kept(way.cast, now())
     if ballot is None:
         return unkept(redirect(way.leave, 303))

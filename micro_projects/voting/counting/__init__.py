@@ -1,7 +1,9 @@
-"""Counting (计票) and explaining: pure, exact, deterministic. No database, no web, no clock.
+"""Count participatory-budgeting ballots (计票) and explain the result: pure, exact and deterministic.
 
-`count(RoundData, Rule, Ties) -> Count` and `explain(Count)`; `pabulib` reads and writes published rounds,
-`words` puts an explanation into sentences, `tally` counts a file.
+`count(RoundData, Rule, Ties)` applies a greedy rule (`greedy`) or the Method of Equal Shares (`equal_shares`) and
+returns a `Count`; `explain(Count)` gives the reasons for each project. `pabulib` reads and writes published rounds,
+`words` turns explanations into sentences, and `tally` is the command that counts a file. Nothing here uses the
+database, Flask or the time. Start with `round_data.py`, then `rules.py`.
 """
 
 from micro_projects.voting.counting.round_data import Ballot, Number, Project, RoundData, distinct

@@ -1,7 +1,7 @@
-"""What each rule would have funded from the same ballots, and what that means for people: exact figures.
+"""Compare what each counting rule would fund from the same ballots, with exact voter-satisfaction figures.
 
-`compare(data, rules, ties)` counts once by every rule; `Outcome` holds the count and what it brings. Nothing here
-says how people would have voted under another rule or form: nobody knows.
+`compare(data, rules, ties)` counts once per rule and returns an `Outcome` for each. It cannot say how people would
+have voted under another rule or ballot form.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from micro_projects.voting.counting.ties import Ties
 
 @dataclass(frozen=True, slots=True)
 class Spread:
-    """What one part of the community gets: how many of its projects, for how much."""
+    """The number and total cost of the funded projects in one part of the community."""
 
     projects: int
     money: Number
@@ -28,13 +28,13 @@ class Spread:
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """One rule's count, and what it brings.
+    """One rule's count and its effect on voters.
 
-    served     voters with at least one project of their own ballot funded
-    realised   of the money a voter's own ballot asks for, the share that is funded, averaged over the voters whose
-               ballot asks for any: basis points, rounded down from the exact figure; None when no ballot does
-    spread     part → what it gets; parts that get nothing are in it with nothing
-    like       the place of the first rule with the same winners, its own where it is the first
+    `served`: voters with at least one chosen project funded.
+    `realised`: the funded share of the cost of a voter's chosen projects, averaged over voters whose choices cost
+    anything, in basis points rounded down; None if there are no such voters.
+    `spread`: part of the community → what it gets, including parts that get nothing.
+    `like`: index of the first rule with the same winners (its own index if it is the first).
     """
 
     rule: Rule
@@ -46,26 +46,26 @@ class Outcome:
 
     @property
     def winners(self) -> frozenset[str]:
-        """Who is funded."""
+        """The ids of the funded projects."""
         return frozenset(self.counted.winners)
 
     @property
     def spent(self) -> Number:
-        """What they cost."""
+        """The total cost of the funded projects."""
         return self.counted.spent
 
     @property
     def left(self) -> Number:
-        """What remains of the budget; nothing where a reserve paid beyond it."""
+        """The unspent budget; 0 if the overshoot allowance was used."""
         return max(0, self.counted.data.budget - self.counted.spent)
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """How one outcome differs from another: who is funded besides, who is not, and why the foremost of these not.
+    """How one outcome differs from a base outcome: projects gained (`more`) and lost (`fewer`).
 
-    `foremost`: of those not funded, the one with the highest score; `turn` says what happened to it, `needed` the
-    threshold it missed, `behind` the money of its supporters at the start (equal shares).
+    `foremost` is the lost project with the highest score. `turn` says what happened to it, `needed` is the score
+    threshold, and `behind` is its supporters' combined starting budget (Equal Shares only).
     """
 
     more: tuple[str, ...]
@@ -78,7 +78,7 @@ class Difference:
 
 
 def variants(base: Rule, thresholds: Sequence[Number]) -> list[Rule]:
-    """The base rule first, then every other one; ``greedy_threshold`` once for each of `thresholds`."""
+    """Return the base rule, then every other rule; ``greedy_threshold`` appears once for each of `thresholds`."""
     found = [base]
     for name in RULES:
         least: Sequence[Number | None] = thresholds if name == "greedy_threshold" else (None,)
@@ -91,7 +91,10 @@ def variants(base: Rule, thresholds: Sequence[Number]) -> list[Rule]:
 def compare(
     data: RoundData, rules: Sequence[Rule], ties: Ties, parts: Mapping[str, str] | None = None
 ) -> list[Outcome]:
-    """Count by each rule, ties decided but not reported. `parts`: project → the part of the community it is in."""
+    """Count `data` under each rule and return the outcomes. Ties are broken but not reported.
+
+    `parts` maps each project to its part of the community.
+    """
     ties = replace(ties, reported=False)
     costs = {project.id: project.cost for project in data.projects if not project.withdrawn}
     asked = _asked(data, costs)
@@ -107,7 +110,7 @@ def compare(
 
 
 def _asked(data: RoundData, costs: Mapping[str, Number]) -> list[tuple[frozenset[str], Number, int]]:
-    """Each distinct ballot: what it asks for, what that costs, how many voters."""
+    """Return (supported projects, their total cost, number of voters) for each distinct ballot."""
     found = []
     for ballot, times in data.ballots:
         named = _wanted(data, ballot) & costs.keys()
@@ -116,7 +119,7 @@ def _asked(data: RoundData, costs: Mapping[str, Number]) -> list[tuple[frozenset
 
 
 def _wanted(data: RoundData, ballot: Ballot) -> set[str]:
-    """What a ballot is for: everything it names; of points, what it gives any to."""
+    """Return the projects a ballot supports: all it names or, on a points ballot, those given more than 0."""
     if data.form != "points":
         return set(ballot.projects)
     return {p for p, points in zip(ballot.projects, ballot.points, strict=True) if points > 0}
@@ -125,7 +128,7 @@ def _wanted(data: RoundData, ballot: Ballot) -> set[str]:
 def _brought(
     asked: Sequence[tuple[frozenset[str], Number, int]], winners: frozenset[str], costs: Mapping[str, Number]
 ) -> tuple[int, int | None]:
-    """How many are served, and the average share of what was asked for."""
+    """Return the number of voters with a funded choice and the mean funded share in basis points (see `Outcome`)."""
     served = voters = 0
     realised: dict[Number, Number] = {}
     for named, whole, times in asked:
@@ -141,13 +144,13 @@ def _brought(
 
 
 def _plain(got: Number, whole: Number) -> tuple[int, int]:
-    """got/whole as two whole numbers."""
+    """Return got/whole as (numerator, denominator)."""
     share = Fraction(got) / whole
     return share.numerator, share.denominator
 
 
 def _sum(shares: list[tuple[int, int]]) -> tuple[int, int]:
-    """The sum over one denominator, exact: two and two, never shortened, for that is what takes long."""
+    """Sum (numerator, denominator) fractions exactly, pairwise and without reducing, which is the slow part."""
     while len(shares) > 1:
         pairs = [shares[at : at + 2] for at in range(0, len(shares), 2)]
         shares = [_two(*pair) if len(pair) == 2 else pair[0] for pair in pairs]
@@ -171,18 +174,18 @@ def _spread(
 
 
 def always(outcomes: Sequence[Outcome]) -> frozenset[str]:
-    """Funded by every rule."""
+    """Return the projects funded under every rule."""
     return frozenset.intersection(*(one.winners for one in outcomes))
 
 
 def sometimes(outcomes: Sequence[Outcome]) -> list[str]:
-    """Funded by some rules and not by others, in the order of the first count."""
+    """Return the projects funded under some rules but not all, in the first outcome's order."""
     some = frozenset.union(*(one.winners for one in outcomes)) - always(outcomes)
     return [project for project in outcomes[0].counted.order if project in some]
 
 
 def difference(base: Outcome, other: Outcome) -> Difference:
-    """What `other` does otherwise than `base`, and why."""
+    """Return the projects `other` gains and loses against `base`, with the reason for the highest-scoring loss."""
     scores = other.counted.scores
     more = tuple(project for project in other.counted.order if project in other.winners - base.winners)
     fewer = tuple(project for project in base.counted.order if project in base.winners - other.winners)

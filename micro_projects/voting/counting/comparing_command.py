@@ -1,4 +1,4 @@
-"""`simulate`: what each rule would have funded from a file's ballots, on the command line, without a database."""
+"""The `simulate` command: compare the counting rules on a file's ballots, without a database."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.voting.counting.words.comparing import beside, headline, rul
 from micro_projects.voting.counting.words.voice import Voice
 
 SHARE = 20
-"""Without a threshold asked for: one in so many ballots."""
+"""The default threshold is one in this many ballots."""
 HEADS = ("#", "winners", "spent", "left", "served", "realised")
 
 
@@ -31,9 +31,9 @@ def outcomes_of(
     budget: str | None = None,
     odd: Callable[[Note], object] = lambda note: None,
 ) -> tuple[list[Outcome], dict[str, str]]:
-    """A file's round by every rule, its own first, and the projects' names. Refused as `tally` would.
+    """Count a round file under every rule, its own first; return the outcomes and the project names by id.
 
-    `odd` hears what was odd about the file.
+    `odd` is called with each warning about the file. Raises `Refused` in the same cases as `tally`.
     """
     file = read_file(source)
     rule, ties, notes = named(file)
@@ -84,7 +84,7 @@ def simulate_command(
 
 
 def _money(value: Number) -> str:
-    """Two decimals at most, rounded down."""
+    """Format an amount with at most two decimals, rounded down."""
     return grouped(Fraction(int(value * 100), 100))
 
 
@@ -93,7 +93,7 @@ def _percent(basis_points: int | None) -> str:
 
 
 def plain(one: Outcome) -> dict[str, Any]:
-    """One rule's outcome as JSON knows it."""
+    """Convert one rule's outcome to a JSON-serialisable dict."""
     least = one.rule.min_score
     return {
         "rule": one.rule.name,

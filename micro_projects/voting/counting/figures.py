@@ -1,4 +1,4 @@
-"""Exact figures in and out of text: no float decides anything."""
+"""Parse and format exact numbers, so that no float affects a result."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _FORM = re.compile(r"[+-]?\d{1,30}(\.\d{0,12})?([eE][+]?\d{1,2})?")
 
 
 def exact(text: str) -> Number:
-    """`text` as an exact number, whole where it is; ValueError when it is none."""
+    """Parse decimal text as an int or a Fraction. Raises ValueError if it is not a number."""
     if not text.isascii() or not _FORM.fullmatch(text):
         raise ValueError(text)
     value = Fraction(text)
@@ -19,7 +19,7 @@ def exact(text: str) -> Number:
 
 
 def decimal(value: Number, places: int = 12) -> str:
-    """`value` with a decimal point and no needless zeros; rounded down past `places`."""
+    """Format `value` as a decimal without trailing zeros, truncated to `places` decimals."""
     sign, value = ("-", -value) if value < 0 else ("", value)
     whole, part = divmod(int(value * 10**places), 10**places)
     tail = f"{part:0{places}d}".rstrip("0")
@@ -27,12 +27,12 @@ def decimal(value: Number, places: int = 12) -> str:
 
 
 def grouped(value: Number) -> str:
-    """For people: ``12,000.50`` without needless zeros."""
+    """Format `value` with thousands separators and no trailing zeros, such as ``12,000.5``."""
     whole, _, tail = decimal(value).partition(".")
     sign = "-" if whole.startswith("-") else ""
     return f"{sign}{int(whole.lstrip('-')):,}" + (f".{tail}" if tail else "")
 
 
 def json_number(value: Number) -> int | float:
-    """For JSON: whole when it is. A decimal of up to 15 digits reads back exactly as it was written."""
+    """Convert to an int if integral, else a float, for JSON. Decimals of up to 15 digits round-trip exactly."""
     return value.numerator if value.denominator == 1 else float(value)

@@ -1,4 +1,4 @@
-"""A round's file counted, Pabulib or our JSON: by the rule and terms it names, with explanations and what was odd."""
+"""Count a round file (Pabulib or this application's JSON) under the rule and parameters it names."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ META_RULES: Mapping[str, str] = MappingProxyType(
         "equalshares/add1": "mes_add1",
     }
 )
-"""META's rules by our names. One that `RULES` does not hold counts as unknown."""
+"""Pabulib META rule names → names in `RULES`. Any other rule is treated as unknown."""
 
 FILE_TIES: tuple[TieRule, ...] = ("file", "cost", "id", "lot")
 LEAST = "min_project_score_threshold"
@@ -58,33 +58,32 @@ NO_LOT = Refusal(
 @renamed(explanations="explained")
 @dataclass(frozen=True)
 class FileCount:
-    """A counted file, its count, and everything odd on the way."""
+    """A round file with its count and the warnings raised while reading and counting it."""
 
     file: RoundFile
     count: Count
     explained: Mapping[str, Explanation] | None
-    """None: not before somebody asks for `explanations`."""
+    """Precomputed explanations; if None, `explanations` computes them on first use."""
     notes: tuple[Note, ...]
 
     @cached_property
     def explanations(self) -> Mapping[str, Explanation]:
-        """Why each project was funded or not: found when first asked for, as it takes longer than the count."""
+        """Why each project was or was not funded. Computed lazily, because it takes longer than the count."""
         return explain(self.count) if self.explained is None else self.explained
 
 
 def read_file(source: bytes) -> RoundFile:
-    """A file's bytes, whichever of the two formats they are. Refused, saying where, when unreadable."""
+    """Parse a Pabulib or JSON round file. Raises `Refused`, naming the line, if it is unreadable."""
     return read_json(source) if is_json(source) else read(source)
 
 
 def count_file(
     source: bytes, rule: str | None = None, ties: str | None = None, budget: str | int | None = None
 ) -> FileCount:
-    """Count a file's bytes. Without `rule`, by the rule and terms the file names.
+    """Count a round file. `rule`, `ties` and `budget` override the file's own.
 
-    Equals are ordered by `ties`; without it as the file tells; where it tells nothing, by its order under the
-    greedy kinds and by lower cost under equal shares. Refused when the file is unreadable, the rule or tie rule
-    unknown, the budget no number.
+    If neither `ties` nor the file names a tie-breaking rule, greedy rules use file order and Equal Shares uses
+    lower cost. Raises `Refused` for an unreadable file, an unknown rule or tie-breaking rule, or an invalid budget.
     """
     file = read_file(source)
     notes = list(file.notes)
@@ -95,14 +94,14 @@ def count_file(
 
 
 def named(file: RoundFile) -> tuple[Rule, Ties, list[Note]]:
-    """The rule and the order of equals that a file names, and what was odd about it."""
+    """Return the counting rule and tie-breaking rule that a file names, and the warnings about the file."""
     notes = list(file.notes)
     rule = _rule(file, None, notes)
     return rule, _ties(file, None, rule), notes
 
 
 def _ties(file: RoundFile, asked: str | None, rule: Rule) -> Ties:
-    """Who comes first among equals."""
+    """Return the tie-breaking rule: the one asked for, else the file's, else the counting rule's default."""
     require(asked is None or asked in FILE_TIES, UNKNOWN_TIES, ties=asked)
     if asked is None and file.told is not None:
         return file.told.ties
@@ -115,7 +114,10 @@ def _ties(file: RoundFile, asked: str | None, rule: Rule) -> Ties:
 
 
 def _rule(file: RoundFile, asked: str | None, notes: list[Note]) -> Rule:
-    """The rule asked for, else the file's, else ``greedy`` with a note; with the parameters the file tells."""
+    """Return the rule asked for, else the file's, else ``greedy`` with a warning added to `notes`.
+
+    Parameters come from the file.
+    """
     written = file.meta.get("rule", "")
     name = META_RULES.get(asked, asked) if asked else META_RULES.get(written, written)
     told = file.told.rule if file.told is not None else None
@@ -142,7 +144,7 @@ def _least(written: str) -> Number | None:
 
 
 def budget_of(asked: str | int | None) -> Number | None:
-    """An amount asked for in place of the file's; refused when it is no number, None when none is asked for."""
+    """Parse a budget override; None stays None. Raises `Refused` unless it is a non-negative number."""
     if asked is None:
         return None
     try:
@@ -154,7 +156,7 @@ def budget_of(asked: str | int | None) -> Number | None:
 
 
 def as_json(counted: FileCount) -> dict[str, Any]:
-    """The result as JSON knows it."""
+    """Convert a counted file, with explanations and warnings, to a JSON-serialisable dict."""
     result = counted.count
     return {
         "rule": result.rule.name,
@@ -171,6 +173,6 @@ def as_json(counted: FileCount) -> dict[str, Any]:
 
 
 def plain(value: Tie | Explanation) -> dict[str, Any]:
-    """Field by field, to every depth: exact figures become numbers, tuples lists."""
+    """Convert a tie or an explanation to a JSON-serialisable dict, recursively."""
     found: dict[str, Any] = as_plain(value, json_number)
     return found

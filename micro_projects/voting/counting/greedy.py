@@ -1,8 +1,8 @@
-"""The greedy kinds: by score, highest first, fund what fits in what remains.
+"""The greedy rules: take projects by descending score and fund each that fits the remaining budget.
 
-``greedy`` skips what does not fit, ``greedy_no_skip`` stops there, ``greedy_threshold`` looks only at
-projects with at least the least score. Source: the rules as published with participatory budgets
-(pabulib.org), tie and allowance as frozen in the round.
+``greedy`` skips a project that does not fit, ``greedy_no_skip`` stops at it, and ``greedy_threshold`` considers
+only projects that reach a minimum score. The rules follow pabulib.org; tie-breaking and the overshoot allowance are
+those frozen in the round.
 """
 
 from __future__ import annotations
@@ -15,11 +15,14 @@ from micro_projects.voting.counting.tied import ties_that_mattered
 
 
 def allocate(standing: ScoredRound, *, no_skip: bool, threshold: bool) -> Allocation:
-    """Count by one of the greedy kinds. `threshold`: whether the rule's `min_score` applies."""
+    """Allocate the budget by a greedy rule and report the ties that affected the winners.
+
+    `no_skip`: stop at the first project that does not fit. `threshold`: apply the rule's `min_score`.
+    """
     least = standing.rule.min_score if threshold else None
     ranked = standing.ranked()
     contest = [p for p in ranked if least is None or standing.scores[p.id] >= least]
-    missed = ranked[len(contest) :]  # a lower score ranks lower, so these are the tail
+    missed = ranked[len(contest) :]  # Ranked by score, so these are the tail.
     terms = Terms(no_skip, standing.rule.groups())
     budget = standing.data.budget
     purse = BudgetState(budget, standing.rule.overshoot * budget)

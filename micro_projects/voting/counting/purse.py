@@ -1,4 +1,4 @@
-"""The money while a greedy rule hands it out: what is left, and whether a project may have of it."""
+"""Budget bookkeeping for a greedy rule: what remains, and whether the next project is funded from it."""
 
 from __future__ import annotations
 
@@ -22,9 +22,11 @@ Outcome = Literal[
     "completed",
     "completed_over",
 ]
-"""Equal shares: ``bought`` by its supporters (``bought_over``: the last one, over the budget by the allowance),
-``unaffordable`` for them, ``completed`` or ``completed_over`` by the greedy completion; there ``too_dear`` is one
-that did not fit in what was left after the purchases."""
+"""What happened to a project in a count.
+
+Under Equal Shares it is ``bought`` by its supporters, ``unaffordable`` for them, or ``completed`` (or ``too_dear``)
+in the greedy completion. The suffix ``_over`` means that the overshoot allowance was used.
+"""
 
 FUNDED: tuple[Outcome, ...] = (
     "funded",
@@ -38,9 +40,9 @@ FUNDED: tuple[Outcome, ...] = (
 
 @dataclass(frozen=True, slots=True)
 class AllocationStep:
-    """What happened to one project. `remaining`: the money when its turn came.
+    """What happened to one project. `remaining` is the budget left when it was considered.
 
-    `by`: the project that stopped the count before it, or that was funded for its exclusive `group`.
+    `by`: the project at which a no-skip count stopped, or the one funded from its exclusive `group`.
     """
 
     project: str
@@ -57,7 +59,7 @@ class AllocationStep:
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """The frozen parameters that hold at every turn. `groups`: project id → its exclusive groups."""
+    """The fixed parameters of a greedy pass. `groups`: project id → its exclusive groups."""
 
     no_skip: bool
     groups: Mapping[str, tuple[str, ...]]
@@ -65,11 +67,11 @@ class Terms:
 
 @dataclass(frozen=True, slots=True)
 class BudgetState:
-    """The state between two turns.
+    """The state of a greedy pass between two projects.
 
-    The overshoot allowance is used once: the first project that does not fit in what remains, but does
-    with `allowance` added, is funded as the last, and nothing is left for those after it.
-    `taken`: exclusive group → the project funded for it. `stopped_by`: who ended a no-skip count.
+    The overshoot `allowance` is used once: the first project that fits only with it is funded, leaving nothing for
+    later ones. `taken`: exclusive group → the project funded from it. `stopped_by`: the project that ended a
+    no-skip count.
     """
 
     remaining: Number
@@ -78,7 +80,7 @@ class BudgetState:
     taken: Mapping[str, str] = field(default_factory=dict)
 
     def look(self, terms: Terms, project: str, cost: Number) -> AllocationStep:
-        """What would happen to `project` at `cost` if its turn came now."""
+        """Return what would happen to `project` at `cost` if it were considered now, without changing the state."""
         if self.stopped_by:
             return AllocationStep(project, "after_stop", self.remaining, by=self.stopped_by)
         for group in terms.groups.get(project, ()):
@@ -91,7 +93,7 @@ class BudgetState:
         return AllocationStep(project, "too_dear", self.remaining)
 
     def after(self, terms: Terms, turn: AllocationStep, cost: Number) -> BudgetState:
-        """The purse after `turn`; the very same object when nothing changed."""
+        """Return the budget state after applying the step `turn`; the identical object if nothing changed."""
         if turn.outcome == "too_dear" and terms.no_skip:
             return replace(self, stopped_by=turn.project)
         if not turn.funded:
@@ -106,7 +108,10 @@ class BudgetState:
 def spend(
     purse: BudgetState, terms: Terms, projects: Iterable[Project]
 ) -> tuple[list[AllocationStep], list[BudgetState]]:
-    """Take `projects` in turn. The purses are one more than the turns: the first is `purse`."""
+    """Run a greedy pass over `projects`; return each one's step and the budget states, starting with `purse`.
+
+    There is one more state than there are steps.
+    """
     turns: list[AllocationStep] = []
     purses = [purse]
     for project in projects:

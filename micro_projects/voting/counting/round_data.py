@@ -1,7 +1,6 @@
-"""What is counted, as plain values: projects, distinct ballots with multiplicities, the budget.
+"""The input of a count, as plain values: projects, distinct ballots with multiplicities, and the budget.
 
-Amounts are whole numbers of the smallest unit (fen in a round) or exact rationals (a published file
-with decimals). Nothing here is a float.
+Amounts are integers in the smallest unit (fen in a round) or exact fractions (a file with decimals), never floats.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ from operator import itemgetter
 from typing import Literal, NamedTuple
 
 Number = int | Fraction
-"""An exact figure: an amount, a score or points."""
+"""An exact amount, score or number of points."""
 
 Form = Literal["approval", "ranked", "points"]
 """How a ballot is scored. Budgeted approval and choose-1 count as ``approval``."""
@@ -24,7 +23,7 @@ Form = Literal["approval", "ranked", "points"]
 
 @dataclass(frozen=True, slots=True)
 class Project:
-    """One line of the ballot. `withdrawn`: it stays on the list but can never be funded."""
+    """A project on the ballot. A `withdrawn` project stays listed but is never funded."""
 
     id: str
     cost: Number
@@ -33,7 +32,7 @@ class Project:
 
 
 class Ballot(NamedTuple):
-    """What one voter marked: ids (in order of preference when ranked) and, for points, as many points."""
+    """One voter's choices: project ids (by preference if ranked) and, on a points ballot, the points for each."""
 
     projects: tuple[str, ...]
     points: tuple[Number, ...] = ()
@@ -41,11 +40,11 @@ class Ballot(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class RoundData:
-    """Everything a rule may look at. `projects` in the order of the list or file.
+    """The complete input of a counting rule. `projects` are in list or file order.
 
-    `ballots` are distinct and each comes with how many voters cast it. `borda_top` is k of the Borda
-    count k, k−1, …; None counts every ballot from its own length, as published files do.
-    Raises ValueError on data that contradict themselves: whoever built them made a mistake.
+    `ballots` pairs each distinct ballot with the number of voters who cast it. `borda_top` is the Borda score of a
+    first preference; if None, it is each ballot's own length, as in published files. Raises ValueError for
+    inconsistent data, which is a programming error.
     """
 
     projects: tuple[Project, ...]
@@ -61,7 +60,7 @@ class RoundData:
         fewest = min(map(itemgetter(1), self.ballots), default=1)
         named = chain.from_iterable(ballot.projects for ballot, _ in self.ballots)
         if self.form == "approval" and fewest > 0 and ids.issuperset(named):
-            return  # the same, of many ballots at once
+            return  # Fast path: the checks below have passed in bulk.
         for ballot, times in self.ballots:
             if times < 1 or not ids.issuperset(ballot.projects):
                 raise ValueError(f"a ballot names an unknown project or is cast {times} times: {ballot}")
@@ -72,22 +71,24 @@ class RoundData:
 
     @property
     def cast(self) -> int:
-        """How many ballots were counted."""
+        """The number of ballots counted."""
         return sum(map(itemgetter(1), self.ballots))
 
     @property
     def step(self) -> Number:
-        """The smallest step of an amount here: 1 when all are whole, else the common fraction."""
+        """The unit that divides the budget and every cost: 1 if all are integers, else 1 over their common
+        denominator.
+        """
         amounts = [self.budget, *(project.cost for project in self.projects)]
         common = lcm(*(amount.denominator for amount in amounts))
         return 1 if common == 1 else Fraction(1, common)
 
 
 def distinct(ballots: Iterable[Ballot]) -> tuple[tuple[Ballot, int], ...]:
-    """Equal ballots put together, in an order that does not tell in which they came."""
+    """Group equal ballots into (ballot, count) pairs, sorted so that the casting order is not revealed."""
     return in_order(Counter(ballots))
 
 
 def in_order(times: Mapping[Ballot, int]) -> tuple[tuple[Ballot, int], ...]:
-    """Distinct ballots with multiplicities, by what they say."""
+    """Return (ballot, count) pairs sorted by ballot content."""
     return tuple(sorted(times.items(), key=lambda item: (item[0].projects, item[0].points)))

@@ -1,4 +1,4 @@
-"""A round as a file tells it: whatever the format, one plain value to count."""
+"""A parsed round file, independent of its format."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ from micro_projects.voting.counting.told_terms import Told
 
 @dataclass(frozen=True, slots=True)
 class Published:
-    """A project as published. `votes`, `score` are the official figures, None when not given;
-    `selected` is the official mark: "1" a winner, "2" and "3" special cases, "" not given."""
+    """A project as published. `votes` and `score` are the official figures, or None if absent.
+
+    `selected` is the official flag: "1" for a winner, "2" and "3" for special cases, "" if absent.
+    """
 
     project: Project
     votes: Number | None
@@ -24,10 +26,11 @@ class Published:
 
 @dataclass(frozen=True, slots=True)
 class RoundFile:
-    """One file: META as written, projects in file order, distinct ballots, what was odd.
+    """A parsed round file: META as written, projects in file order, distinct ballots and warnings.
 
-    `digest` is the SHA-256 of the file's bytes, in hex: it says which data a result is about. `told`: how it
-    was counted, where the file says it in full (ours do)."""
+    `digest` is the file's SHA-256 in hex and identifies the data behind a result. `told` holds the full counting
+    parameters if the file declares them, as this application's exports do.
+    """
 
     meta: Mapping[str, str]
     published: tuple[Published, ...]
@@ -40,11 +43,11 @@ class RoundFile:
     borda_top: int | None = None
 
     def data(self, budget: Number | None = None) -> RoundData:
-        """What to count; `budget` instead of the file's own."""
+        """Return the file's data for counting, optionally with another `budget`."""
         projects = tuple(published.project for published in self.published)
         of = self.budget if budget is None else budget
         return RoundData(projects, self.ballots, of, self.form, self.borda_top)
 
     def official_winners(self) -> frozenset[str]:
-        """Rows marked with exactly 1."""
+        """Return the ids of the projects whose published `selected` flag is exactly 1."""
         return frozenset(p.project.id for p in self.published if p.selected == "1")

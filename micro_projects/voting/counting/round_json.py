@@ -1,7 +1,7 @@
-"""A whole round in one JSON file: what was frozen, every record, the result. Anybody can count it again from this.
+"""Read and write a complete round as JSON: frozen parameters, every record and the result, enough for a recount.
 
-Amounts are decimals in the file's currency, as text, so that nothing is rounded on the way. One ballot a line, in
-the order of random ids. The format is described in docs/round-files.md.
+Amounts are decimal strings in the file's currency, so nothing is rounded. Ballots are written one per line, sorted
+by random id. See docs/reference/round-files.md.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ POINTS = _bad("points", N_("第 %(line)s 行：%(where)s 的分数和所选项�
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """A cast-vote record: its random id, what it says, the hash of its receipt."""
+    """A cast-vote record: its random id, its ballot and the hash of its receipt."""
 
     id: str
     ballot: Ballot
@@ -60,8 +60,11 @@ def write_json(
     unit: int = 1,
     more: Mapping[str, Any] | None = None,
 ) -> str:
-    """The file's text. `about`: description, currency, dates …; `unit`: how many of our smallest units make one of
-    the currency; `more`: further keys, which no count looks at."""
+    """Return a counted round as the text of a JSON round file.
+
+    `about`: description, currency, dates and so on. `unit`: minor units per currency unit. `more`: extra top-level
+    keys, ignored when counting.
+    """
     data, rule = counted.data, counted.rule
     step = Fraction(1 if rule.step is None else rule.step) / unit
     least = counted.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
@@ -89,7 +92,7 @@ def _json(value: Any) -> str:
 
 
 def _rows(key: str, rows: Sequence[Mapping[str, Any]]) -> str:
-    """A list with one item a line."""
+    """Format a JSON member whose value is a list, one item per line."""
     items = ",\n".join(_json(row) for row in rows)
     return f'"{key}": [\n{items}\n]' if rows else f'"{key}": []'
 
@@ -118,12 +121,12 @@ def _ballot(record: Record) -> dict[str, Any]:
 
 
 def is_json(source: bytes) -> bool:
-    """Whether a file is ours rather than Pabulib's."""
+    """Return whether a round file is JSON rather than Pabulib, judging by its first character."""
     return source[:64].lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"{")
 
 
 def read_json(source: bytes) -> RoundFile:
-    """Read a file's bytes. Refused, saying where, when anything the count needs is not what it must be."""
+    """Parse a JSON round file. Raises `Refused`, naming the line, if anything the count needs is invalid."""
     reader = _Reader(*_loaded(source))
     whole = reader.keys(reader.value, "…")
     reader.need(whole.get("format") == FORMAT, "format", KNOWN_FORMAT)
@@ -159,53 +162,56 @@ def _loaded(source: bytes) -> tuple[Any, str]:
 
 
 def _whole(digits: str) -> int | str:
-    """A whole number that is one; what is longer stays text, and is no number here."""
+    """Parse a JSON integer of up to 30 digits; leave a longer one as text, to be rejected later."""
     return int(digits) if len(digits) <= 30 else digits
 
 
 class _Reader:
-    """Looks at loaded JSON, and says on which line what is wrong stands."""
+    """Validates parsed JSON, raising `Refused` with the source line of each error."""
 
     def __init__(self, value: Any, text: str) -> None:
         self.value, self._text = value, text
 
     def line(self, mark: str) -> int:
-        """The line on which `mark` stands first, or the first one."""
+        """Return the number of the first line that contains `mark`, or 1 if none does."""
         at = self._text.find(mark)
         return self._text.count("\n", 0, max(at, 0)) + 1
 
     def need(self, condition: object, where: str, refusal: Refusal, mark: str = "") -> None:
-        """Go on when `condition` holds, else refuse."""
+        """Raise `refusal` for the JSON path `where` unless `condition` holds.
+
+        `mark` is text that locates the line.
+        """
         if condition:
             return
         line = self.line(mark or f'"{where.split(".")[0].split("[")[0]}"')
         raise Refused(refusal, line=line, where=where)
 
     def keys(self, value: Any, where: str) -> dict[str, Any]:
-        """Keys and values."""
+        """Return `value` if it is a JSON object; otherwise raise `Refused`."""
         self.need(isinstance(value, dict), where, OBJECT)
         found: dict[str, Any] = value
         return found
 
     def text(self, value: Any, where: str, mark: str = "") -> str:
-        """Text."""
+        """Return `value` if it is a string; otherwise raise `Refused`."""
         self.need(isinstance(value, str), where, TEXT, mark)
         return str(value)
 
     def items(self, value: Any, where: str, mark: str = "") -> list[Any]:
-        """A list."""
+        """Return `value` if it is a list; otherwise raise `Refused`."""
         self.need(isinstance(value, list), where, LIST, mark)
         found: list[Any] = value
         return found
 
     def amount(self, value: Any, where: str, mark: str = "") -> Number:
-        """An exact figure that is not negative."""
+        """Parse `value` as an exact non-negative number, or raise `Refused`."""
         figure = self.figure(value, where, mark)
         self.need(figure >= 0, where, FIGURE, mark)
         return figure
 
     def figure(self, value: Any, where: str, mark: str = "") -> Number:
-        """An exact figure, as text or whole."""
+        """Parse an integer, a decimal string or a fraction string as an exact number, or raise `Refused`."""
         self.need(isinstance(value, str) or type(value) is int, where, FIGURE, mark)
         text = str(value)
         if len(text) <= 60 and re.fullmatch(r"-?[0-9]+/[0-9]+", text):
@@ -219,7 +225,7 @@ class _Reader:
             raise
 
     def projects(self, value: Any) -> list[Published]:
-        """The projects in the file's order."""
+        """Validate the ``projects`` list and return the projects in file order."""
         found: dict[str, Published] = {}
         for at, item in enumerate(self.items(value, "projects")):
             where = f"projects[{at}]"
@@ -240,7 +246,7 @@ class _Reader:
         return list(found.values())
 
     def ballots(self, value: Any, projects: set[str], form: Form) -> list[Ballot]:
-        """Every record's ballot; whose it is, nothing here says."""
+        """Validate the ``ballots`` list and return each record's ballot, without its id."""
         found = []
         seen: set[str] = set()
         for at, item in enumerate(self.items(value, "ballots")):

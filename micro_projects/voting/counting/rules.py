@@ -1,7 +1,7 @@
-"""The counting rules by name, and `count`: the result of one round.
+"""The registry of counting rules, and `count`, which applies one to a round.
 
-A rule is a function Standing → Allocation in the table `RULES`; a new one is its module and one line here,
-and its explanation one line in explain.py.
+A rule is a function `ScoredRound` → `Allocation`. To add one, write its module and register it in `RULES` and in
+why/explain.py.
 """
 
 from __future__ import annotations
@@ -54,10 +54,10 @@ RULES: Mapping[str, Method] = MappingProxyType(
 
 @dataclass(frozen=True, slots=True)
 class Count:
-    """A counted round: what stood, and what the rule made of it.
+    """A counted round: the scored input and the rule's allocation.
 
-    While `needs_lot` is not empty the winners are provisional: draw the public lot over the projects on
-    the ballot and count again with `Ties("lot", order)`.
+    While `needs_lot` is non-empty the winners are provisional: hold the public random draw over the ballot's
+    projects and count again with `Ties("lot", order)`.
     """
 
     standing: ScoredRound
@@ -65,53 +65,55 @@ class Count:
 
     @property
     def data(self) -> RoundData:
-        """What was counted."""
+        """The projects, ballots and budget that were counted."""
         return self.standing.data
 
     @property
     def rule(self) -> Rule:
-        """By which rule."""
+        """The counting rule and its parameters."""
         return self.standing.rule
 
     @property
     def votes(self) -> Mapping[str, int]:
-        """How many ballots name each project."""
+        """The number of ballots that name each project."""
         return self.standing.votes
 
     @property
     def scores(self) -> Mapping[str, Number]:
-        """The figures the projects were ranked by."""
+        """The score by which each project was ranked."""
         return self.standing.scores
 
     @property
     def order(self) -> tuple[str, ...]:
-        """All projects in rank order, ties decided; withdrawn ones at the end."""
+        """All project ids in rank order after tie-breaking; withdrawn projects last."""
         return tuple(turn.project for turn in self.allocation.turns)
 
     @property
     def winners(self) -> tuple[str, ...]:
-        """The funded projects, in the order in which they were funded."""
+        """The ids of the funded projects, in funding order."""
         return self.allocation.winners
 
     @property
     def spent(self) -> Number:
-        """What the winners cost together."""
+        """The total cost of the funded projects."""
         return self.allocation.spent
 
     @property
     def ties(self) -> tuple[Tie, ...]:
-        """Every tie whose order changed who is funded."""
+        """The ties whose order affected which projects are funded."""
         return self.allocation.ties
 
     @property
     def needs_lot(self) -> tuple[Tie, ...]:
-        """The ties that only a public lot can decide and that it has not decided yet."""
+        """The ties that still need a public random draw."""
         return tuple(tie for tie in self.ties if tie.undrawn)
 
 
 def count(data: RoundData, rule: Rule, ties: Ties) -> Count:
-    """Count `data` by `rule`, equal projects ordered by `ties`. Exact, and the same for every order of
-    ballots. Refused for an unknown rule, a missing threshold, a group naming no project."""
+    """Count `data` under `rule`, breaking ties by `ties`. The result is exact and independent of ballot order.
+
+    Raises `Refused` for an unknown rule, a missing threshold, or an exclusive group naming an unknown project.
+    """
     require(rule.name in RULES, UNKNOWN_RULE, rule=rule.name, known=", ".join(RULES))
     require(rule.name != "greedy_threshold" or rule.min_score is not None, NO_THRESHOLD)
     places = {project.id: place for place, project in enumerate(data.projects)}

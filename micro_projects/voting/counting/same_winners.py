@@ -1,12 +1,12 @@
-"""The greedy kinds: whether the winners are the same in every order that some missing or surplus ballots allow. Pure.
+"""Prove that missing or surplus ballots cannot change the winners of a greedy rule. Pure.
 
-`Reach` says which project stays ahead of which. Every order that keeps those is looked at, whether or not some
-ballots really lead to it: so True is a proof, False only means that it is not proven.
+`Reach` says which projects certainly stay ahead of which. Every ranking consistent with that is considered, whether
+or not real ballots could produce it, so True is a proof and False means only "not proven".
 
-An order that ends with other winners has a first project that is treated otherwise than in the count. Until then the
-funded are those winners that stood before it, so what is left is known. Without allowance and with skipping a winner
-always fits then, and another one does not when the winners surely ahead of it leave too little. Else every such
-moment is visited.
+A ranking with other winners has a first project whose result differs. Up to there, the funded projects are the
+original winners ranked before it, so the remaining budget is known. With skipping and no overshoot allowance, a
+winner always fits at that point, and a loser does not if the winners certainly ahead of it leave too little.
+Otherwise every such intermediate state is searched.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.why.score_reach import Reach, Status
 
 MOST_MOMENTS = 20_000
-"""How many moments of a count are visited before it is given up."""
+"""The maximum number of intermediate states searched before the proof is abandoned."""
 
 
 def proven_same(reach: Reach, rule: Rule, winners: frozenset[str], no_skip: bool) -> bool:
-    """Whether every assignment ends with `winners`."""
+    """Return True if the greedy rule provably funds exactly `winners`, whatever the missing or surplus ballots say."""
     at = {p.id: reach.status(p) for p in reach.data.projects if not p.withdrawn}
     contest = [p for p in reach.data.projects if at.get(p.id, "out") != "out"]
     if any(at[winner] != "in" for winner in winners):
@@ -36,7 +36,9 @@ def proven_same(reach: Reach, rule: Rule, winners: frozenset[str], no_skip: bool
 
 
 def _may_be_funded(reach: Reach, terms: Terms, funded: list[Project], project: Project) -> bool:
-    """Whether the winners surely ahead of `project` leave it its money, and its groups free."""
+    """Return whether the winners certainly ranked ahead of `project` leave enough budget and its exclusive groups
+    free.
+    """
     left: Number = reach.data.budget
     for winner in funded:
         if reach.ahead(winner, project):
@@ -47,7 +49,10 @@ def _may_be_funded(reach: Reach, terms: Terms, funded: list[Project], project: P
 
 
 def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project]:
-    """Those not funded that are not proven to stay so, for the search of a witness; all, where orders are visited."""
+    """Return the unfunded projects not proven to stay unfunded: the candidates for a counterexample.
+
+    Under no-skip or with an overshoot allowance, that is every unfunded project not certainly out of the contest.
+    """
     terms = Terms(False, rule.groups())
     funded = [p for p in reach.data.projects if p.id in winners]
     others = [p for p in reach.choosable if p.id not in winners and reach.status(p) != "out"]
@@ -57,7 +62,7 @@ def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project
 
 
 class _Moments:
-    """Every moment of every order that keeps who is surely ahead of whom."""
+    """A search over the intermediate states of a greedy pass, for all rankings consistent with `Reach`."""
 
     def __init__(
         self,
@@ -77,7 +82,9 @@ class _Moments:
         ]
 
     def all_same(self) -> bool:
-        """Whether none of them treats a project otherwise."""
+        """Return whether every possible ranking gives the same winners; False too if the search exceeds
+        `MOST_MOMENTS`.
+        """
         wanted = sum(1 << n for n, project in enumerate(self.contest) if project.id in self.winners)
         seen = {self._key(0, self.start)}
         ahead = [(0, self.start)]

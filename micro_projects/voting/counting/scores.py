@@ -1,4 +1,4 @@
-"""Votes and scores of every project, exact and independent of the order of ballots."""
+"""Compute each project's votes and score, exactly and independently of ballot order."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
 
 
 def votes(data: RoundData) -> dict[str, int]:
-    """How many ballots name each project, in file order.
+    """Return the number of ballots naming each project, in file order.
 
-    A ballot that names one twice counts twice, as the 22 published files with such ballots do.
+    A ballot that names a project twice counts twice, as in the 22 published files that have such ballots.
     """
     found = dict.fromkeys((project.id for project in data.projects), 0)
     once = (ballot.projects for ballot, times in data.ballots if times == 1)
@@ -24,7 +24,7 @@ def votes(data: RoundData) -> dict[str, int]:
 
 
 def scores(data: RoundData) -> dict[str, Number]:
-    """The figure projects are ranked by: approvals, Borda points or points, by the ballot's form."""
+    """Return each project's ranking score: approvals, Borda points or points, depending on the ballot form."""
     if data.form == "approval":
         return dict(votes(data))
     found: dict[str, Number] = dict.fromkeys((project.id for project in data.projects), 0)
@@ -35,7 +35,7 @@ def scores(data: RoundData) -> dict[str, Number]:
 
 
 def points_given(data: RoundData, ballot: Ballot) -> tuple[Number, ...]:
-    """What each named project receives from one ballot."""
+    """Return the score that a ballot gives to each project it names, in the ballot's order."""
     if data.form == "approval":
         return (1,) * len(ballot.projects)
     if data.form == "points":

@@ -1,4 +1,4 @@
-"""What stands when counting begins: data, rule with its parameters, votes, scores, and the rank order."""
+"""The values passed to and from a counting rule: `Rule`, `ScoredRound` and `Allocation`."""
 
 from __future__ import annotations
 
@@ -16,12 +16,14 @@ from micro_projects.voting.counting.ties import Key, Tie, Ties
 class Rule:
     """A counting rule and the parameters frozen with it.
 
-    `min_score`: the threshold of ``greedy_threshold``, and of ``greedy_no_skip`` when set.
-    `exclusive`: group name → ids of which at most one is funded. `overshoot`: the share of the budget by
-    which the last funded project may exceed what remains (0 = not at all). `step`: by how much ``mes_add1``
-    raises every voter's start, in the data's amounts (1 when not given); `whole`: the start ⌊budget/n⌋ is a
-    whole number of these (a file in yuan and a round in fen then agree). Raises ValueError when the allowance
-    is negative, the step or the whole not above zero.
+    `min_score`: the threshold for ``greedy_threshold``, and for ``greedy_no_skip`` if set.
+    `exclusive`: group name → project ids of which at most one is funded.
+    `overshoot`: the fraction of the budget by which the last funded project may exceed what remains.
+    `step`: the Add1 increment of the per-voter budget, in the data's amounts (default 1).
+    `whole`: Add1's first per-voter budget is rounded down to a multiple of this, so that a file in yuan and a round
+    in fen agree.
+
+    Raises ValueError if `overshoot` is negative or `step` or `whole` is not positive.
     """
 
     name: str
@@ -40,7 +42,7 @@ class Rule:
             raise ValueError("a start is a whole number of something")
 
     def groups(self) -> dict[str, tuple[str, ...]]:
-        """Project id → the names of its exclusive groups, sorted."""
+        """Map each project id to the sorted names of its exclusive groups."""
         found: dict[str, list[str]] = {}
         for group in sorted(self.exclusive):
             for project in self.exclusive[group]:
@@ -50,7 +52,7 @@ class Rule:
 
 @dataclass(frozen=True, slots=True)
 class ScoredRound:
-    """The scored round before any money is given. `places`: id → place in the file."""
+    """A round with votes and scores computed, before allocation. `places`: project id → index in the data."""
 
     data: RoundData
     rule: Rule
@@ -60,14 +62,14 @@ class ScoredRound:
     places: Mapping[str, int]
 
     def key(self, project: Project) -> Key:
-        """Its key in the rank order: higher score first, then the tie rule."""
+        """Return the project's ranking sort key: higher score first, then the tie-breaking rule."""
         tie = self.ties.key(project, project.cost, self.votes[project.id], self.places[project.id])
         return (-self.scores[project.id], *tie)
 
     def supposed_key(self, project: Project, more: int = 0, cost: Number | None = None) -> Key:
-        """Its key if it had `more` points, or another `cost`, all else unchanged.
+        """Return the project's sort key if it had `more` points or another `cost`, all else unchanged.
 
-        In an approval round a point is a vote, so the votes grow too; with points they do not.
+        In an approval round a point is a vote, so its vote count grows too.
         """
         votes = self.votes[project.id] + (more if self.data.form == "approval" else 0)
         at = project.cost if cost is None else cost
@@ -75,17 +77,17 @@ class ScoredRound:
         return (-(self.scores[project.id] + more), *tie)
 
     def ranked(self) -> list[Project]:
-        """The projects that can be funded at all, in rank order."""
+        """Return the projects that are not withdrawn, in rank order."""
         return sorted((p for p in self.data.projects if not p.withdrawn), key=self.key)
 
 
 @dataclass(frozen=True, slots=True)
 class Allocation:
-    """What a rule decided.
+    """The result of a counting rule.
 
-    `turns` in the order in which the projects were looked at; `purses[i]` is the money before turn i of
-    those above the threshold, with one more at the end (a greedy kind; empty for others). `trace`: the
-    course of a count by equal shares (None for a greedy kind).
+    `turns`: one step per project, in the order considered. `purses[i]` (greedy rules only): the budget state before
+    project i of those above the threshold, plus a final one. `trace`: the record of an Equal Shares count, else
+    None.
     """
 
     winners: tuple[str, ...]

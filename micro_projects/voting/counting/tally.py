@@ -1,4 +1,4 @@
-"""`tally`: count a Pabulib file into the plain result that scripts rely on, and the command for it."""
+"""The `tally` command: count a round file and print the result as a table or as JSON."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.voting.counting.rules import RULES
 from micro_projects.voting.counting.words.texts import Voice, how, tie_sentence, told
 
 TRANSLATE = "micro_projects.translate"
-"""Where the command line keeps the language's `translate` (``ctx.meta``); without it, Chinese."""
+"""The ``ctx.meta`` key of the CLI's translation function; without one, output is in Chinese."""
 
 CANNOT_OPEN = Refusal("cannot_open", N_("打不开文件“%(path)s”。"), N_("请核对路径和读取权限。"), 422)
 SPENT = N_("入选 %(winners)s 个，共 %(spent)s，剩余 %(left)s。")
@@ -38,7 +38,7 @@ UNREADABLE, REFUSED = 2, 1
 def tally_command(
     ctx: click.Context, path: Path, rule: str | None, ties: str | None, budget: str | None, as_text: bool
 ) -> None:
-    """Count a Pabulib file, or a round's JSON (计票)."""
+    """Count a round from a Pabulib or JSON file (计票)."""
     translate: Callable[[str], str] = ctx.meta.get(TRANSLATE, str)
     try:
         counted = count_file(file_bytes(path), rule, ties, budget)
@@ -53,7 +53,7 @@ def tally_command(
 
 
 def file_bytes(path: Path) -> bytes:
-    """A file to count; refused when it cannot be opened."""
+    """Read a round file's bytes. Raises `Refused` if it cannot be opened."""
     try:
         return path.read_bytes()
     except OSError:
@@ -61,7 +61,7 @@ def file_bytes(path: Path) -> bytes:
 
 
 def table(counted: FileCount, translate: Callable[[str], str] = str) -> str:
-    """The result for people: the rule, the list in rank order, ties, reasons, what was odd."""
+    """Format a count as readable text: the rule, the ranked projects, ties, explanations and warnings."""
     result = counted.count
     voice = Voice(translate, grouped, {p.id: p.name for p in result.data.projects})
     lines = [how(result, voice, counted.file.digest), "\t".join(translate(head) for head in HEADS)]

@@ -1,9 +1,9 @@
-"""Which ties mattered: does another order of equal projects fund others?
+"""Find the ties that mattered in a greedy pass: those where another order of equal scores funds other projects.
 
-It is enough to try each project moved to the front and to the back of its equals. If some order funds a
-project u that the used one does not, u fits when it comes first (money and free groups only shrink). If
-some order funds fewer, the one that blocked there does so, or is funded itself, when one of those funded
-is moved behind it. The tests compare this with all permutations.
+It is enough to move each project to the front and to the back of its tied group. If some order funds a project that
+the used order does not, that project fits when it comes first, since budget and free groups only shrink. If some
+order funds fewer, the blocking project blocks again, or is itself funded, when a funded one is moved behind it. The
+tests compare this with all permutations.
 """
 
 from __future__ import annotations
@@ -23,10 +23,11 @@ Try = tuple[list[Project], list[Project]]
 def ties_that_mattered(
     standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[Project]
 ) -> list[Tie]:
-    """The reports about `group` (equal scores, in the order used), with `purse` when it began.
+    """Return reports of the ties in `group` that affected the winners.
 
-    In a round the cost decides first and the lot only among equal costs, so one group may give several
-    reports, the last of them about the cost.
+    `group` holds projects of equal score in the order used; `purse` is the budget state before them. In a round,
+    cost decides first and the random draw only among equal costs, so one group can yield several reports, the one
+    on cost last.
     """
     if len(group) < 2:
         return []
@@ -40,13 +41,13 @@ def ties_that_mattered(
     first = None
     for other in others:
         first = first or other
-        if Counter(p.cost for p in other[1]) != costs:  # not merely one equal cost for another
+        if Counter(p.cost for p in other[1]) != costs:  # More than a swap of projects with equal cost.
             return [*found, _tie(standing, "cost", group, used, other)]
     return [_tie(standing, "cost", group, used, first)] if first and not found else found
 
 
 def _lots(standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[Project]) -> list[Tie]:
-    """The ties among equal costs, which the public lot decides."""
+    """Return the ties among projects of equal cost in `group` that matter; the public random draw decides these."""
     found = []
     for _, equal in groupby(group, key=lambda p: p.cost):
         same = list(equal)
@@ -58,10 +59,10 @@ def _lots(standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[P
 
 
 def _others(purse: BudgetState, terms: Terms, group: list[Project], used: list[Project]) -> Iterator[Try]:
-    """Orders that fund others than `used`, with those they fund: each project moved to the front or back."""
+    """Yield (order, funded projects) for each move of a project to the front or back that funds other than `used`."""
     fit = purse.remaining >= sum(project.cost for project in used)
     if fit and len(used) == len(group):
-        return  # there was money for all, so there is in every order
+        return  # The budget covers them all, in any order.
     for at, project in enumerate(group):
         rest = group[:at] + group[at + 1 :]
         for order in ([project, *rest], [*rest, project]):

@@ -1,4 +1,4 @@
-"""Who comes first among equals, and the report of a tie that mattered."""
+"""Tie-breaking rules, and the report of a tie that affected the winners."""
 
 from __future__ import annotations
 
@@ -11,23 +11,24 @@ from micro_projects.voting.counting.round_data import Number, Project
 TieRule = Literal["file", "cost", "id", "lot"]
 
 Key = tuple[Any, ...]
-"""Sorts projects: compared only with keys of the same tie rule."""
+"""A sort key for projects; comparable only with keys from the same tie-breaking rule."""
 
 DRAWN, UNDRAWN, SUPPOSED = 0, 1, 2
 
 
 @dataclass(frozen=True, slots=True)
 class Ties:
-    """The tie rule. For a published file ``file`` (its order), ``cost`` (lower cost, more votes, id) or
-    ``id``; for a round ``lot``: lower cost, then the public lot.
+    """A tie-breaking rule.
 
-    `lot` is the drawn order, project id → rank. It is empty until a count says that it is needed: the
-    lot is drawn after closing and only then. Raises ValueError when two projects share a rank.
+    Files use ``file`` (file order), ``cost`` (lower cost, more votes, id) or ``id``. Rounds use ``lot``: lower
+    cost, then the public random draw.
 
-    `reported`: whether to find out which ties mattered. Under equal shares that means counting again in other orders,
-    up to sixty times; where only the winners are asked for it is left out, and no tie is reported.
-    `joint`: also a lot that matters only through a purchase and the completion together. Left out where a published
-    result is counted again: it stands as it was disclosed.
+    `lot`: project id → drawn rank. Empty until a count needs it; the draw is held only then, after closing. Raises
+    ValueError if two projects share a rank.
+    `reported`: whether to find the ties that mattered. Under Equal Shares this takes up to sixty recounts, so it is
+    switched off when only the winners are needed.
+    `joint`: whether to also report a draw that matters only through a purchase and the completion combined. Off
+    when recounting a published result, which stands as published.
     """
 
     rule: TieRule = "file"
@@ -40,10 +41,10 @@ class Ties:
             raise ValueError("two projects have the same rank in the lot")
 
     def key(self, project: Project, cost: Number, votes: int, place: int, supposed: bool = False) -> Key:
-        """Where `project` stands among equals, at `cost`.
+        """Return the sort key that orders `project`, at `cost`, among tied projects.
 
-        Undrawn projects come last among their equals, by id: provisional, and said so. A `supposed`
-        one (a counterfactual) loses a lot nobody drew, so that what is claimed holds for every draw.
+        Projects not yet drawn come last among equal costs, provisionally by id. A `supposed` (counterfactual)
+        project loses any draw that was not held, so that claims about it hold for every draw.
         """
         if self.rule == "file":
             return (place,)
@@ -58,13 +59,14 @@ class Ties:
 
 @dataclass(frozen=True, slots=True)
 class Tie:
-    """Equal projects whose order changed who is funded: the order used, and one that ends otherwise.
+    """A tie that affected the winners: the order used and an alternative order with a different result.
 
-    `funded` and `other_funded` are those of `order` funded with either. `decided_by` is the tie rule
-    (for a round ``cost`` or ``lot``). `undrawn`: the lot is needed and not drawn, the order provisional.
-    Under equal shares `score` is what is equal there: their effective votes 1/ρ; and `funded` and
-    `other_funded` also name others whose fate the order changes. Where it takes several ties, one
-    after the other, to change anything, `order` holds the projects of all and `score` is the first one's.
+    `funded` and `other_funded` are the tied projects funded under each order. `decided_by` is the tie-breaking rule
+    (``cost`` or ``lot`` in a round). `undrawn`: a random draw is still needed, so the order is provisional.
+
+    Under Equal Shares, `score` is the tied effective vote count 1/ρ, and the funded lists also name other projects
+    that the order affects. If several successive ties are needed to change the result, `order` holds the projects
+    of all of them and `score` is the first one's.
     """
 
     score: Number

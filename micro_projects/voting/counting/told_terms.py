@@ -1,7 +1,7 @@
-"""How a round was counted, in words a file can carry: rule, parameters, ties with the drawn lot, exact.
+"""Serialise a round's full counting parameters for a file: the rule, its parameters, tie-breaking and the draw.
 
-Pabulib's META names a rule and a threshold, no more. What else decides the count stands as JSON in its comment,
-after `MARK`, and under ``terms`` in a round's own JSON: a stranger's recount is then the same count.
+Pabulib's META holds only a rule and a threshold. The rest is stored as JSON in its comment after `MARK`, or under
+``terms`` in a JSON round file, so that an independent recount gives the same result.
 """
 
 from __future__ import annotations
@@ -30,10 +30,10 @@ _KNOWN = frozenset("rule min_score exclusive overshoot step whole ties lot borda
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """All that decides a count besides projects, ballots and budget; amounts in the file's currency.
+    """The counting parameters that a file declares, with amounts in the file's currency.
 
-    `borda_top`: k of the Borda count k, k−1, …. `empty`: ballots without any project, which a ``.pb`` has no row
-    for. `beyond`: project → its real cost, where it is above the budget and the ``.pb`` has to say otherwise.
+    `borda_top`: the Borda score of a first preference. `empty`: the number of empty ballots, which have no ``.pb``
+    rows. `beyond`: project → real cost, for projects over the budget that a ``.pb`` lists at the marker cost.
     """
 
     rule: Rule
@@ -44,7 +44,7 @@ class Told:
 
 
 def plain(told: Told) -> dict[str, Any]:
-    """As JSON, without what is nothing special."""
+    """Convert the counting parameters to a JSON-serialisable dict, omitting defaults."""
     rule = told.rule
     found: dict[str, Any] = {"rule": rule.name, "ties": told.ties.rule}
     if told.ties.lot:
@@ -68,12 +68,15 @@ def plain(told: Told) -> dict[str, Any]:
 
 
 def comment(told: Told) -> str:
-    """The part of a comment that carries it."""
+    """Encode the counting parameters for a ``.pb`` comment: `MARK` followed by JSON."""
     return MARK + json.dumps(plain(told), sort_keys=True, separators=(",", ":"))
 
 
 def from_comment(text: str, line: int) -> Told | None:
-    """What a comment carries, None when it carries none. Refused when it cannot be understood."""
+    """Parse the counting parameters in a ``.pb`` comment; None if it has none.
+
+    Raises `Refused` if they are malformed.
+    """
     _, mark, rest = text.partition(MARK)
     if not mark:
         return None
@@ -85,7 +88,10 @@ def from_comment(text: str, line: int) -> Told | None:
 
 
 def told_of(value: Any, line: int) -> Told:
-    """What `plain` wrote. Refused, naming the key, when it says something else."""
+    """Parse counting parameters written by `plain`.
+
+    Raises `Refused`, naming the key, if one is unknown or invalid.
+    """
     require(isinstance(value, dict) and isinstance(value.get("rule"), str), BAD_TERMS, line=line, what="rule")
     for key in value:
         require(key in _KNOWN, BAD_TERMS, line=line, what=key[:40])
@@ -120,7 +126,7 @@ def told_of(value: Any, line: int) -> Told:
 
 @dataclass(frozen=True, slots=True)
 class _Reader:
-    """Reads keys of one value, refusing on `line` what they must not be."""
+    """Reads typed values from the parameters dict, raising `Refused` with `line` for an invalid one."""
 
     value: Mapping[str, Any]
     line: int
@@ -129,7 +135,9 @@ class _Reader:
         require(condition, BAD_TERMS, line=self.line, what=key)
 
     def figure(self, key: str, default: Number | None) -> Number | None:
-        """An exact figure as text: ``7/2``, ``12.5``."""
+        """Parse the string under `key` (``7/2``, ``12.5``) as an exact number; return `default` if the key is
+        absent.
+        """
         if key not in self.value:
             return default
         return self._exact(self.value[key], key)
@@ -143,25 +151,25 @@ class _Reader:
         return value.numerator if value.denominator == 1 else value
 
     def figures(self, key: str) -> dict[str, Number]:
-        """Project → figure."""
+        """Parse the object under `key` as project id → exact number."""
         found = self.value.get(key, {})
         self._need(isinstance(found, dict), key)
         return {project: self._exact(text, key) for project, text in found.items()}
 
     def count(self, key: str) -> int | None:
-        """A whole number of things."""
+        """Return the positive integer under `key`, or None if it is absent."""
         found = self.value.get(key)
         self._need(found is None or (type(found) is int and 0 < found <= 10**9), key)
         return found
 
     def strings(self, key: str, found: object) -> list[str]:
-        """A list of project ids."""
+        """Return `found` if it is a list of strings; otherwise raise `Refused` naming `key`."""
         self._need(isinstance(found, list) and all(isinstance(item, str) for item in found), key)
         assert isinstance(found, list)
         return found
 
     def lists(self, key: str) -> dict[str, list[str]]:
-        """Name → project ids."""
+        """Parse the object under `key` as name → list of project ids."""
         found = self.value.get(key, {})
         self._need(isinstance(found, dict), key)
         return {name: self.strings(key, members) for name, members in found.items()}

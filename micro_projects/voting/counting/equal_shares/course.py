@@ -1,16 +1,15 @@
-"""One run of the Method of Equal Shares: purchase after purchase, whatever the money is kept in.
+"""One run of the Method of Equal Shares from a given per-voter budget (the *start*): the purchase loop.
 
-A project's ρ never falls while money is spent, so the last known ρ is a lower bound: projects wait in a heap of
-bounds and only those at its top are looked at again. Two ways of keeping money do the rest: plain fractions
-(plain.py), and floats with a proved error that ask exact integers whenever they cannot tell
-(numpy.py). Both give the same purchases.
+Each step buys the project with the lowest ρ (price per supporter per unit of cost). ρ never falls as money is
+spent, so the last known ρ is a lower bound: projects wait in a heap of bounds and only those on top are evaluated
+again. Two backends track voters' balances and give the same purchases: exact fractions (plain.py), and floats with
+a proven error bound that fall back to exact integers (numpy.py).
 
-**More money changes nothing between two starts** when this holds (used by ``mes_add1`` to skip steps). Take starts
-A < B with the same purchases so far. A voter has at B at least what they had at A: prices at B are no higher, for
-more money behind a project means a lower price, and who pays min(money, price) keeps what is above the price. So
-for every start between, each ρ lies between its value at B and its value at A. If the ρ of the bought project *at
-A* is still below that of every other project *at B*, it is bought at every start between; and if nothing is
-affordable at B, nothing is below.
+**Proving that two starts buy the same** (``mes_add1`` uses this to skip steps). Take starts A < B with the same
+purchases so far. Every voter has at least as much at B as at A: richer supporters mean a lower price, and a voter
+who pays min(balance, price) keeps whatever exceeds the price. So at every start in between, each ρ lies between its
+values at B and at A. If the bought project's ρ *at A* is below every other project's ρ *at B*, it is bought at
+every start in between; and if nothing is affordable at B, nothing is affordable below B.
 """
 
 from __future__ import annotations
@@ -26,14 +25,16 @@ from typing import Any
 Bound = float | Fraction
 
 Floor = tuple[float, float]
-"""(low, slope): ρ ≥ low, and when everybody has at most d more, ρ ≥ low − slope·d."""
+"""A bound (low, slope): ρ ≥ low, and ρ ≥ low − slope·d if every voter has at most d more."""
 
 
 @dataclass(slots=True)
 class Look:
-    """What is known of one project's ρ now: low ≤ ρ ≤ high. `votes`: when all its supporters with money can pay
-    alike, how many they are, and ρ is exactly 1/votes; else 0. `floor`: what a higher start may assume. `seen`: what
-    `Run.pay` need not look up again."""
+    """Current bounds on one project's ρ: low ≤ ρ ≤ high.
+
+    `votes`: if all supporters with money can pay equally, their number (ρ is then exactly 1/votes); else 0.
+    `floor`: a bound reusable at a higher per-voter budget. `seen`: backend data cached for `Run.pay`.
+    """
 
     project: int
     low: Bound
@@ -46,7 +47,7 @@ class Look:
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """One project taken before others with exactly the same ρ, and at which purchase (from 0)."""
+    """A broken tie: `first` was bought ahead of `rest`, which had the same ρ, as purchase `number` (from 0)."""
 
     first: int
     rest: tuple[int, ...]
@@ -56,8 +57,11 @@ class Choice:
 
 @dataclass(slots=True)
 class Bought:
-    """A purchase: the price is numerator/denominator, in the run's unit. `high`, `votes` as in `Look`; `tied`:
-    the others with the same ρ; `floors`: those of the projects looked at before it."""
+    """One purchase. The price per supporter is numerator/denominator, in the run's unit.
+
+    `full` voters paid the price and `part` paid less. `high` and `votes` are as in `Look`. `tied`: other projects
+    with the same ρ. `floors`: bounds on the projects evaluated before this purchase.
+    """
 
     project: int
     numerator: int
@@ -71,16 +75,17 @@ class Bought:
 
     @property
     def price(self) -> Fraction:
-        """What each supporter paid who had as much."""
+        """The amount paid by each supporter who could pay in full."""
         return Fraction(self.numerator, self.denominator)
 
 
 @dataclass(slots=True)
 class SharesRun:
-    """The run from one start. `ties`: the choices among equals that another order could change, as they came.
+    """The result of one Equal Shares run from the per-voter budget `start`.
 
-    `short`: projects whose supporters had too little when it ended; `excluded`: project → the one bought for
-    their group, with the group."""
+    `ties`: the broken ties whose order could matter, as they arose. `short`: projects their supporters could not
+    afford at the end. `excluded`: project → (the project bought from its exclusive group, the group).
+    """
 
     start: Fraction
     bought: list[Bought] = field(default_factory=list)
@@ -90,15 +95,15 @@ class SharesRun:
 
     @property
     def projects(self) -> list[int]:
-        """The bought projects, in order."""
+        """The indexes of the bought projects, in purchase order."""
         return [one.project for one in self.bought]
 
 
 class Hints:
-    """What the course of a lower start tells, as long as the purchases are the same.
+    """Bounds carried over from a run with a lower per-voter budget, valid while both runs make the same purchases.
 
-    `rise`: nobody has more than that more than there. It begins with the difference of the starts and grows by the
-    difference of every price, which is no higher here; a little is added for what floats leave out.
+    `rise` bounds how much more any voter has than in that run. It starts as the difference between the budgets and
+    grows by each drop in price, plus a little for float rounding.
     """
 
     def __init__(self, lower: SharesRun, start: Fraction) -> None:
@@ -109,11 +114,11 @@ class Hints:
 
     @property
     def bought(self) -> Bought | None:
-        """The same purchase there."""
+        """The lower run's purchase at the current step, or None if it had ended."""
         return self.purchases[self.number] if self.number < len(self.purchases) else None
 
     def follow(self, here: Bought) -> bool:
-        """Go on to the next purchase; False when this one differs."""
+        """Advance to the next step; return False if the purchase `here` differs from the lower run's."""
         there = self.bought
         if there is None or there.project != here.project:
             return False
@@ -123,7 +128,7 @@ class Hints:
         return True
 
     def floors(self) -> dict[int, Floor]:
-        """The floors found there before the same purchase, lowered for here."""
+        """Return the lower run's ρ bounds for the current step, reduced to hold for this run."""
         rise = self.rise + self.slack
         there = self.bought
         found = {} if there is None else there.floors
@@ -133,7 +138,10 @@ class Hints:
 
 
 class Run(ABC):
-    """The loop of purchases. `costs` are whole numbers of the run's unit; `rank`: who comes first among equal ρ."""
+    """The Equal Shares purchase loop; subclasses track the voters' balances.
+
+    `costs` are integers in the run's unit. `rank` is the tie-breaking order among projects with equal ρ.
+    """
 
     def __init__(
         self,
@@ -148,53 +156,56 @@ class Run(ABC):
         self.known: dict[int, Bound] = {}
         self.heap: list[tuple[Bound, int]] = []
         self.hints: Hints | None = None
-        self.floors: dict[int, Floor] = {}  # the last known of each project
-        self.found: dict[int, Floor] = {}  # those found before this purchase
+        self.floors: dict[int, Floor] = {}  # The latest bound for each project.
+        self.found: dict[int, Floor] = {}  # The bounds found for the current purchase.
         self.tied: tuple[int, ...] = ()
 
     @abstractmethod
     def bound(self, votes: int) -> Bound:
-        """A lower bound of 1/votes, in whatever the run compares quickly."""
+        """Return a lower bound on 1/votes, in the number type this backend compares fastest."""
 
     @abstractmethod
     def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
-        """Its ρ as far as needed, given that ρ ≥ `known`; None when its supporters have too little. A look that
-        shows ρ > `ceiling` may stop there."""
+        """Return bounds on the project's ρ, given ρ ≥ `known`, or None if its supporters cannot afford it.
+
+        The evaluation may stop early once it shows ρ > `ceiling`.
+        """
 
     @abstractmethod
     def rho(self, look: Look) -> Fraction:
-        """Its exact ρ."""
+        """Return the exact ρ (price per supporter per unit of cost) of the evaluated project."""
 
     @abstractmethod
     def pay(self, look: Look) -> Bought:
-        """Let its supporters pay."""
+        """Charge the project's supporters for it and return the purchase."""
 
     @abstractmethod
     def together(self, project: int) -> Fraction:
-        """What its supporters have left together, exactly."""
+        """Return the exact combined balance of the project's supporters."""
 
     @abstractmethod
     def paid(self, project: int) -> list[Fraction]:
-        """What its supporters paid for each purchase so far, exactly."""
+        """Return the exact total that the project's supporters paid towards each purchase so far."""
 
     def buy(self, project: int) -> None:
-        """Buy it now: for going through a known course again."""
+        """Buy the project now, without choosing the cheapest. Used to replay a known run."""
         look = self.look(project, 0.0, inf)
         assert look is not None
         self.course.bought.append(self.pay(look))
 
     def stand(self, project: int) -> Fraction | None:
-        """Its exact ρ now; None when its supporters have too little."""
+        """Return the project's exact ρ at the current balances, or None if its supporters cannot afford it."""
         look = self.look(project, 0.0, inf)
         return None if look is None else self.rho(look)
 
     def go(
         self, voters: Mapping[int, int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:
-        """Buy until nothing is affordable. `voters`: how many support each project that can be bought.
+        """Buy projects in order of lowest ρ until none is affordable, and return the run.
 
-        `lower`, the course of a lower start, makes it quicker. With `prove`: None as soon as it is not proved that
-        the purchases are the same at every start from there to here.
+        `voters` maps each eligible project to its number of supporters. `lower`, a run with a lower per-voter
+        budget, speeds up the search. With `prove`, returns None unless every budget from `lower` to this one
+        provably makes the same purchases.
         """
         self.known = {p: self.bound(n) if self.costs[p] else 0.0 for p, n in voters.items()}
         self.heap = [(bound, p) for p, bound in self.known.items()]
@@ -220,8 +231,11 @@ class Run(ABC):
         return self.course
 
     def _cheapest(self, prove: bool) -> tuple[Look, list[Look]] | None:
-        """The project with the least ρ, and the others looked at: all whose ρ may be up to the least, or (`prove`) up
-        to that of the purchase at the lower start. What was bought there is looked at first."""
+        """Return the project with the lowest ρ and the others evaluated, or None if nothing is affordable.
+
+        Evaluates every project whose ρ may be as low as the best or, with `prove`, as the lower run's purchase,
+        which is tried first.
+        """
         there = self.hints.bought if self.hints else None
         self.found = self.hints.floors() if self.hints else {}
         self.floors |= self.found
@@ -248,7 +262,10 @@ class Run(ABC):
         return best, others
 
     def _look(self, looks: list[Look], project: int, known: Bound, ceiling: Bound) -> None:
-        """Look at one project, unless a floor says enough."""
+        """Append bounds on the project's ρ to `looks`, or mark it unaffordable.
+
+        A cached bound above `ceiling` suffices.
+        """
         low, _ = self.floors.get(project, (0.0, 0.0))
         if low > ceiling:
             looks.append(Look(project, max(known, low), inf))
@@ -262,7 +279,7 @@ class Run(ABC):
             self.found[project] = self.floors[project] = look.floor
 
     def _decide(self, close: list[Look]) -> Look:
-        """Exactly, among those that bounds cannot tell apart; equal ones by rank."""
+        """Pick the lowest ρ exactly among projects whose bounds overlap; break and record a tie by rank."""
         rhos = [(self.rho(look), look) for look in close]
         least = min(rho for rho, _ in rhos)
         tied = sorted((look for rho, look in rhos if rho == least), key=lambda look: self.rank[look.project])
@@ -273,8 +290,11 @@ class Run(ABC):
         return tied[0]
 
     def _open_choices(self) -> Iterator[Choice]:
-        """Without the choices that leave all as it is: the others were bought next, at the same ρ. Then everybody
-        among their supporters who has anything has all these prices together, and pays them in any order."""
+        """Yield the broken ties whose order could matter.
+
+        A tie cannot matter if the other tied projects were bought next at the same ρ: every supporter with money
+        could then pay all those prices, in any order.
+        """
         for choice in self.course.ties:
             after = self.course.bought[choice.number + 1 : choice.number + 1 + len(choice.rest)]
             same = {one.project for one in after if one.price == choice.rho * self.costs[one.project]}
@@ -282,7 +302,7 @@ class Run(ABC):
                 yield choice
 
     def _exclude(self, project: int) -> None:
-        """At most one of an exclusive group: the rest of it is out."""
+        """Rule out the other members of the bought project's exclusive groups."""
         for group in self.groups.get(project, ()):
             self.taken[group] = project
             for other, names in self.groups.items():
@@ -292,13 +312,16 @@ class Run(ABC):
 
 
 def _proved(lower: Bought, best: Look, others: list[Look]) -> bool:
-    """Whether `best` is bought at every start between the one of `lower`, the same purchase there, and here."""
+    """Return whether `best` is provably bought at every per-voter budget between the lower run's and this run's.
+
+    `lower` is the lower run's purchase at the same step.
+    """
     if best.project != lower.project:
         return False
     for other in others:
         if other.low > lower.high or (other.votes and other.votes < lower.votes):
             continue
         equal = other.votes == lower.votes == best.votes > 0 and other.project in lower.tied
-        if not equal:  # else at every start between, and the rank decides
+        if not equal:  # If equal, they tie at every budget in between and the rank decides.
             return False
     return True

@@ -1,4 +1,4 @@
-"""The electorate of a count by equal shares: whole costs, who may be bought, who supports."""
+"""The inputs of an Equal Shares count: integer costs, eligible projects and each ballot's support."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from micro_projects.voting.counting.standing import Rule
 
 @dataclass(frozen=True, slots=True)
 class Electorate:
-    """Projects by their place in the data. `unit`: of which every cost is a whole multiple, as in `costs`.
+    """The voter count and the projects, identified by their index in the data.
 
-    `open`: those that can be bought (not withdrawn). `groups`: project → its exclusive groups.
+    `costs` are integer multiples of `unit`. `open`: projects that are not withdrawn. `groups`: project → its
+    exclusive groups.
     """
 
     voters: int
@@ -24,7 +25,7 @@ class Electorate:
 
     @classmethod
     def of(cls, data: RoundData, rule: Rule) -> Electorate:
-        """What of `data` and `rule` a run looks at."""
+        """Extract the voter count, integer costs and exclusive groups from `data` and `rule`."""
         unit, groups = data.step, rule.groups()
         return cls(
             data.cast,
@@ -36,7 +37,9 @@ class Electorate:
 
 
 def backed(data: RoundData, ballot: Ballot) -> Iterable[str]:
-    """The projects a ballot supports, each once: all it names, with points those it gave more than none."""
+    """Return the projects a ballot supports, each once: all it names or, on a points ballot, those given more than
+    0.
+    """
     if data.form == "points":
         return dict.fromkeys(
             p for p, points in zip(ballot.projects, ballot.points, strict=True) if points > 0

@@ -1,4 +1,4 @@
-"""Which way of keeping money counts by equal shares: numpy where it is installed, plain fractions elsewhere."""
+"""Choose the Equal Shares backend: numpy if it is installed, otherwise plain fractions."""
 
 from __future__ import annotations
 
@@ -13,11 +13,14 @@ from micro_projects.voting.counting.round_data import RoundData
 from micro_projects.voting.counting.standing import Rule
 
 MOST_VOTERS = 2**52
-"""Up to here a float holds every number of voters exactly; beyond, plain fractions count."""
+"""The largest voter count handled with floats, which hold it exactly; above it, plain fractions are used."""
 
 
 class Shares(Protocol):
-    """An electorate, ready to be run from any start. `backers`: project → the distinct ballots that support it."""
+    """A backend that runs Equal Shares from any per-voter budget.
+
+    `backers`: project → its distinct supporting ballots.
+    """
 
     @property
     def electorate(self) -> Electorate: ...
@@ -35,12 +38,12 @@ class Shares(Protocol):
 
 
 def shares_of(data: RoundData, rule: Rule) -> Shares:
-    """`data` made ready. numpy is loaded here and nowhere else, and only by the rules of equal shares."""
+    """Build the Equal Shares backend for `data`. numpy is imported lazily, so greedy counts never load it."""
     electorate = Electorate.of(data, rule)
     if electorate.voters <= MOST_VOTERS:
         try:
             from micro_projects.voting.counting.equal_shares import numpy as equal_shares_numpy
-        except ImportError:  # a stranger's Python: slower, the same result
+        except ImportError:  # Without numpy the result is the same, only slower.
             pass
         else:
             return equal_shares_numpy.Shares.of(data, electorate)

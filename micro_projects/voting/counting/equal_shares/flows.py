@@ -1,6 +1,6 @@
-"""What one project's supporters had, paid and have left; and how it stood at each purchase. All exact.
+"""Replay an Equal Shares count to find, exactly, what each project's supporters had, paid and have left.
 
-The counted course is gone through again, so a `Count` made under a rule of equal shares is all that is needed.
+Only the `Count` is needed.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from micro_projects.voting.counting.rules import Count
 
 @dataclass(frozen=True, slots=True)
 class _Again:
-    """A count ready to be gone through again. `places`: project id → place in the data."""
+    """An Equal Shares count prepared for replay."""
 
     counted: Count
     trace: Trace
@@ -30,7 +30,7 @@ class _Again:
         return cls(counted, trace, shares_of(counted.data, counted.rule))
 
     def runs(self) -> Iterator[Run]:
-        """The same run before each purchase, and after the last."""
+        """Replay the count, yielding the same mutable run before each purchase and after the last."""
         run = self.shares.fresh(self.trace.start / self.shares.electorate.unit)
         yield run
         for purchase in self.trace.purchases:
@@ -39,7 +39,10 @@ class _Again:
 
 
 def flows(counted: Count) -> dict[str, Flow]:
-    """Every project's flow. Raises ValueError for a count by another rule."""
+    """Return, by project id, what its supporters started with, paid for each purchase and have left.
+
+    Raises ValueError if the count did not use Equal Shares.
+    """
     again = _Again.of(counted)
     *_, run = again.runs()
     unit, found = again.shares.electorate.unit, {}
@@ -53,8 +56,11 @@ def flows(counted: Count) -> dict[str, Flow]:
 
 
 def stands(counted: Count, project: str) -> tuple[Stand, ...]:
-    """`project` before each purchase and after the last; up to its own purchase, or to that of another of its group.
-    Raises ValueError for a count by another rule."""
+    """Return the project's ρ and its supporters' balance before each purchase and after the last.
+
+    Stops when it, or another project of its exclusive group, is bought. Raises ValueError if the count did not use
+    Equal Shares.
+    """
     again = _Again.of(counted)
     place = counted.standing.places[project]
     groups = counted.rule.groups()

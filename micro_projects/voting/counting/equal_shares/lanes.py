@@ -1,17 +1,17 @@
-"""Many starts of equal shares at once: what each of them buys, or that floats cannot tell.
+"""Run Equal Shares for many per-voter budgets (*starts*) at once, in floats with proven error bounds.
 
-The starts are the columns of one table. Each buys in its own order, one purchase a turn, and a project is priced
-once a turn for all starts that may buy it next. Nothing here is exact; everything is sure: prices come with a bound of
-their error, a project is taken only when its ρ lies below all others (or is the same 1/votes, where the rank decides),
-and a start for which that cannot be said is left to an exact run.
+Each start is a column (a lane) of one table and makes one purchase per step; a project is priced once per step for
+all starts that may buy it next. Values are approximate but decisions are certain: a project is bought only if its ρ
+is provably the lowest (or is the same 1/votes, where the tie-breaking rank decides). A start for which that cannot
+be shown is left to an exact run.
 
-The bound: F(y) = Σ min(money, y) over a project's supporters is concave, and its price solves F = cost. If everybody's
-money is wrong by `slip` at most, F is wrong by at most slip × those who pay less than the price, and the price by that
-over the number of those who pay more. Whoever is taken to be poor, ρ is not below what the others would have to pay;
-that is all that is needed of a project that is not bought.
+Error bound: F(y) = Σ min(balance, y) over a project's supporters is concave, and the price solves F = cost. If each
+balance is off by at most `slip`, F is off by at most slip × the number who pay less than the price, and the price
+by that divided by the number who pay in full. Whichever supporters are assumed unable to pay in full, ρ is not
+below what the rest would have to pay; that lower bound is all that a project which is not bought needs.
 
-A start may go on from purchases that are known. A voter then has the start less the prices of what they support, or
-nothing; that is wrong by the errors of these prices together, and by the rounding of their sum.
+A start may resume from known purchases. A voter then has the start minus the prices of the projects they support,
+or nothing; the error is the sum of those prices' errors plus the rounding of the sum.
 """
 
 from __future__ import annotations
@@ -26,15 +26,16 @@ import numpy as np
 from micro_projects.voting.counting.equal_shares.numpy import LEAST, NEAR, ULP, Floats, Mask, Places, Shares
 
 OFTEN = 2
-"""After so many turns it is asked anew which projects can be afforded at all."""
+"""Unaffordable projects are dropped every this many steps."""
 
 
 @dataclass(frozen=True, slots=True)
 class Buys:
-    """What one start buys, in order. `short`: whether supporters of another project had too little.
+    """The projects bought at one per-voter budget, in order.
 
-    `prices`: what a supporter pays for each, in the data's amounts; wrong by its `errors` and a rounding at most.
-    Not `whole`: it may buy more, and that was not asked.
+    `short`: whether some other project remained unaffordable. `prices`: what a supporter pays for each, in the
+    data's amounts, accurate to `errors` plus one rounding. `whole`: False if the run was cut short and may buy
+    more.
     """
 
     projects: tuple[int, ...] = ()
@@ -44,31 +45,31 @@ class Buys:
     whole: bool = True
 
     def first(self, many: int) -> Buys:
-        """So many of its purchases."""
+        """Return the first `many` purchases, marked as incomplete."""
         return Buys(self.projects[:many], True, self.prices[:many], self.errors[:many], whole=False)
 
 
 @dataclass(slots=True)
 class _Table:
-    """A column for each start: `left` and `low` have a row for each project. `money`: by start and distinct ballot."""
+    """The state of all runs. `left` and `low` are indexed by (project, start), `money` by (start, distinct ballot)."""
 
     money: Floats
     slip: Floats
     rounding: float
     left: Mask
-    """Neither bought nor shut out by its group."""
+    """Projects neither bought nor excluded by their group."""
     low: Floats
-    """What its ρ is not below; inf when it is not bought any more."""
+    """Lower bound on each project's ρ; inf once it cannot be bought."""
     spent: Floats
     unsure: Mask
-    """Floats cannot tell, or the count has ended before."""
+    """Starts that floats cannot decide, or that lie beyond the end of the count."""
     whole: Mask
     bought: list[list[tuple[int, float, float]]]
-    """Of each start: project, price and error, as in `Buys`."""
+    """For each start, its purchases as (project, price, error); see `Buys`."""
 
 
 class Lanes:
-    """One electorate, with equals in one order. Projects have their line in that order."""
+    """Vectorised Equal Shares for one electorate. A project's *line* is its table row, in tie-breaking order."""
 
     def __init__(self, shares: Shares, rank: Sequence[int]) -> None:
         electorate = shares.electorate
@@ -82,15 +83,18 @@ class Lanes:
         for line, rows in zip(self.supports, self.backers, strict=True):
             line[rows] = True
         self.out = np.eye(len(self.open), dtype=np.bool_)
-        """Once a project is bought, it and the others of its exclusive groups are out."""
+        """For each project, the projects ruled out by buying it: itself and the rest of its exclusive groups."""
         for group in {name for names in electorate.groups.values() for name in names}:
             members = np.array([group in electorate.groups.get(p, ()) for p in self.open], dtype=np.bool_)
             self.out |= np.outer(members, members)
         self.alone = self.out.sum(axis=1) == 1
 
     def before(self, project: int, starts: Sequence[Fraction | float], without: Sequence[Buys]) -> list[Buys]:
-        """Of what each start buys in the round `without` it, the purchases that surely come before it: its supporters
-        would not give its cost at their ρ."""
+        """For each per-voter budget, return the purchases that certainly precede `project`.
+
+        `without` holds the purchases made when the project is absent. One precedes it if the project's supporters
+        could not cover its cost at that purchase's ρ.
+        """
         many = np.array([len(one.projects) for one in without])
         made = np.arange(many.max() + 1) < many[:, None]
         lines, (prices, errors) = np.zeros(made.shape, dtype=np.intp), np.zeros((2, *made.shape))
@@ -103,7 +107,8 @@ class Lanes:
         richest = np.array([float(start) for start in starts]) * (1 + 8 * (many + 1) * ULP)
         money, supports = np.repeat(richest[:, None], len(rows), axis=1), self.supports[:, rows]
         weights, reached = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP), ~made
-        enough = (most * weights.sum() >= cost).any(axis=0)  # else they are too few, however rich
+        # Otherwise there are too few supporters, however rich.
+        enough = (most * weights.sum() >= cost).any(axis=0)
         for turn in range(many.max()):
             if enough[turn]:
                 reached[:, turn] |= np.minimum(money.clip(0, np.inf), most[:, turn, None]) @ weights >= cost
@@ -118,10 +123,11 @@ class Lanes:
         begun: Sequence[Buys] = (),
         budget: tuple[float, float] | None = None,
     ) -> list[Buys | None]:
-        """What each start buys; None where floats cannot tell. `begun`: what each is known to buy first.
+        """Return the purchases at each per-voter budget in `starts`; None where floats cannot decide.
 
-        With a `budget` (without its allowance, and with it) only where a count over these rising starts ends is asked:
-        those after that may be None too, and those before it not whole.
+        `begun` gives purchases each is known to make first. With `budget` (without and with the overshoot
+        allowance), only the point where Add1 stops among these ascending starts is sought: later results may be
+        None and earlier ones incomplete.
         """
         table = self._begin(np.array([float(start) for start in starts]), begun or [Buys()] * len(starts))
         nothing = np.zeros(len(starts))
@@ -145,7 +151,10 @@ class Lanes:
         return found
 
     def _begin(self, starts: Floats, begun: Sequence[Buys]) -> _Table:
-        """After the known purchases. No ρ is below that of all supporters who have something paying alike."""
+        """Build the table as it stands after the known purchases `begun`.
+
+        Each ρ starts at its lower bound, where all supporters with money pay equally.
+        """
         bought = [list(zip(one.projects, one.prices, one.errors, strict=True)) for one in begun]
         lines = [self.lines[project] for one in begun for project in one.projects]
         many = np.array([len(one.projects) for one in begun])
@@ -169,7 +178,7 @@ class Lanes:
         return _Table(money, slip, rounding, left, low, self.costs @ taken, unsure, ~unsure, bought)
 
     def _drop_too_dear(self, table: _Table) -> None:
-        """Out goes, at each start, what its supporters cannot afford."""
+        """At each per-voter budget, rule out the projects that their supporters cannot afford."""
         lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
         voters = self.supports[lines] * self.weights
         most = voters @ table.money.T + voters.sum(axis=1)[:, None] * table.slip
@@ -177,8 +186,11 @@ class Lanes:
         table.low[lines] = np.where(most < self.costs[lines, None], np.inf, table.low[lines])
 
     def _drop_needless(self, table: _Table, budget: float, most: float) -> None:
-        """No count goes beyond a start that has spent too much. And none ends at a start that leaves a project short,
-        when both it and the next are within the budget even with all that they may still buy."""
+        """Stop the runs that cannot be where Add1 ends.
+
+        Add1 never passes a start that overspends. Nor does it end at a start that leaves a project unaffordable, if
+        that start and the next stay within the budget even with everything they may still buy.
+        """
         (over,) = (table.spent * NEAR > most).nonzero()
         if len(over):
             table.unsure[over[0] + 1 :], table.low[:, over[0] + 1 :] = True, np.inf
@@ -189,7 +201,7 @@ class Lanes:
         table.whole[passed], table.low[:, passed] = False, np.inf
 
     def _buy(self, table: _Table) -> None:
-        """The next purchase of every start. One that has none, or none for sure, is at its end."""
+        """Make the next purchase in every run. A run ends if it has none, or none that is certain."""
         each, error = np.zeros((2, *table.low.shape))
         high, least = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
         lowest = table.low.min(axis=1)
@@ -201,7 +213,7 @@ class Lanes:
         first = high.argmin(axis=0)
         at = first, np.arange(len(first))
         buys = np.isfinite(high[at])
-        behind = np.arange(len(high))[:, None] > first  # among equals
+        behind = np.arange(len(high))[:, None] > first  # Later in the tie-breaking order.
         near = np.where(behind, table.low < least, table.low <= least)
         near[at] &= ~buys
         table.unsure |= near.any(axis=0)
@@ -215,7 +227,7 @@ class Lanes:
         self._enter(table, first, buys, each, error)
 
     def _places(self, line: int, columns: Places) -> Places:
-        """Where the money of its supporters is at these starts."""
+        """Return the flat indexes into `table.money` of the project's supporters in these columns."""
         return columns[:, None] * len(self.weights) + self.backers[line]
 
     def _pay(self, table: _Table, line: int, columns: Places, each: Floats) -> None:
@@ -229,7 +241,7 @@ class Lanes:
         table.money.reshape(-1, copy=False)[places] = money
 
     def _enter(self, table: _Table, lines: Places, buys: Mask, each: Floats, error: Floats) -> None:
-        """Each start that `buys` has bought that of its line."""
+        """Record, for each run where `buys` is true, the purchase of its project in `lines`."""
         out = self.out[:, lines] & buys
         table.left[out], table.low[out] = False, np.inf
         table.spent += self.costs[lines] * buys
@@ -240,9 +252,10 @@ class Lanes:
     def _price(
         self, table: _Table, line: int, columns: Places, ceiling: Floats
     ) -> tuple[Floats, Floats, Floats] | None:
-        """What its supporters pay at these starts, the error of that, and what its ρ is not above (inf: not known).
+        """Return the project's price, its error bound and an upper bound on ρ (inf if unknown) for these columns.
 
-        Newton's way from below, as in an exact run, which raises `table.low`; None once all ρ lie above `ceiling`.
+        Uses Newton's method from below, like an exact run, and raises the bounds in `table.low`. Returns None once
+        every ρ exceeds `ceiling`.
         """
         money, slip = table.money.take(self._places(line, columns)), table.slip[columns]
         weights, votes, cost = self.weights[self.backers[line]], self.votes[line], float(self.costs[line])

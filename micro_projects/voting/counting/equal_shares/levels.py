@@ -1,9 +1,9 @@
-"""`mes_add1`: everybody's start is raised step by step until the outcome costs more than there is.
+"""Add1 completion (`mes_add1`): raise the per-voter budget step by step until the outcome exceeds the real budget.
 
-The last outcome within counts. It does not end earlier when nothing more would fit (other programs do), but when
-nothing is left that more money could buy. The outcome may grow and shrink from step to step, so no step is passed
-over unless it is proved to buy the same as the one before (course.py); what is found is what looking
-at every step would find.
+The last affordable outcome wins. Unlike some implementations, it does not stop as soon as the outcome is
+exhaustive, only when more money could buy nothing more. The outcome can grow and shrink between steps, so a step is
+skipped only if it provably buys the same as the previous one (course.py). The result equals that of trying every
+step.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from micro_projects.voting.counting.equal_shares.course import Choice, SharesRun
 
 
 class Runs(Protocol):
-    """Runs from one start; with `prove`, None when it is not proved to buy the same from `lower` up to here."""
+    """A function that runs Equal Shares from a per-voter budget; see `Run.go` for `lower` and `prove`."""
 
     def __call__(
         self, start: Fraction, lower: SharesRun | None = None, prove: bool = False
@@ -25,13 +25,15 @@ class Runs(Protocol):
 
 
 MOST_PATIENCE = 16
-"""How many single steps are taken at most before two are tried at once again."""
+"""Maximum number of single steps taken before a double step is tried again."""
 
 
 @dataclass(frozen=True, slots=True)
 class Raised:
-    """The course that counts, after how many `raises`; `beyond`: the first that costs too much, if any.
-    `ties`: all that came up on the way, each once, as in `Course`."""
+    """The result of Add1: the winning run and the number of `raises` that led to it.
+
+    `beyond`: the first run that exceeds the budget, if any. `ties`: the distinct ties met on the way.
+    """
 
     course: SharesRun
     raises: int
@@ -41,7 +43,7 @@ class Raised:
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The starts after `first` to `last` raises, which all buy the same in the same order, and the highest's course."""
+    """The Add1 steps `first` to `last`, which all make the same purchases in order; `course` is the last one's run."""
 
     first: int
     last: int
@@ -49,7 +51,9 @@ class Level:
 
 
 def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
-    """Level after level, from `since` raises above `first` until nothing is left that more money could buy."""
+    """Yield the Add1 levels for per-voter budgets `first` + n·`step`, from n = `since` until nothing more can be
+    bought.
+    """
     course = run(first + since * step)
     assert course is not None
     yield Level(since, since, course)
@@ -73,7 +77,10 @@ def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterato
 
 
 def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[SharesRun], bool]) -> Raised:
-    """From `first` upwards. An outcome at `first` is within by itself: n voters with at most budget/n each."""
+    """Raise the per-voter budget from `first` by `step`; return the last run before one that `within` rejects.
+
+    The run at `first` is always affordable: n voters have at most budget/n each.
+    """
     levels = climb(run, first, step)
     counts = next(levels)
     ties = dict.fromkeys(counts.course.ties)

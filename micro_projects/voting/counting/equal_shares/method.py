@@ -1,8 +1,8 @@
-"""The Method of Equal Shares with cost utilities: `mes`, `mes_add1`, and both with ``+greedy``.
+"""The Method of Equal Shares with cost utilities: `mes`, `mes_add1`, and both with greedy completion (``+greedy``).
 
-Every voter has the same share of the budget; a project is bought when its supporters can pay for it together, the
-one first whose supporters pay the least per unit of cost (docs/decisions/equal-shares.md). Source: Peters, Pierczyński
-and Skowron, Proportional Participatory Budgeting with Additive Utilities (2021); equalshares.net.
+Every voter gets an equal share of the budget. A project is bought when its supporters can pay for it together,
+starting with the one for which each pays least per unit of cost. Source: Peters, Pierczyński and Skowron,
+Proportional Participatory Budgeting with Additive Utilities (2021); equalshares.net.
 """
 
 from __future__ import annotations
@@ -25,7 +25,9 @@ from micro_projects.voting.counting.ties import Tie
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What one order of equals leads to: the course that counts, and the turns of all projects."""
+    """The result under one tie-breaking order: the winning run, every project's allocation step, and any
+    completion.
+    """
 
     found: Raised
     turns: tuple[AllocationStep, ...]
@@ -33,13 +35,13 @@ class Outcome:
 
     @property
     def winners(self) -> tuple[str, ...]:
-        """In the order in which they were funded."""
+        """The ids of the funded projects, in funding order."""
         return tuple(turn.project for turn in self.turns if turn.funded)
 
 
 @dataclass(frozen=True, slots=True)
 class Method:
-    """One rule over one standing round. `rising`: ``mes_add1``; `completed`: ``+greedy``."""
+    """An Equal Shares variant applied to one scored round. `rising`: Add1; `completed`: greedy completion."""
 
     standing: ScoredRound
     shares: Shares
@@ -47,7 +49,7 @@ class Method:
     completed: bool
 
     def outcome(self, rank: Sequence[int]) -> Outcome:
-        """Buy, then complete; equals by `rank` (place in the data → rank)."""
+        """Run Equal Shares and any completion. `rank` maps each project index to its tie-breaking rank."""
         found = self._course(rank)
         turns = self._purchases(found.course)
         completion = self._completion(found.course.projects, rank) if self.completed else None
@@ -55,7 +57,9 @@ class Method:
         return Outcome(found, tuple(turns), completion)
 
     def funds(self, project: Project, bought: Sequence[int]) -> bool:
-        """Whether it is among these purchases, or is funded by their completion."""
+        """Return whether the project is among the purchases `bought` or is funded by the greedy completion after
+        them.
+        """
         if self.standing.places[project.id] in bought:
             return True
         if not self.completed:
@@ -65,7 +69,7 @@ class Method:
         return any(p.id == project.id and purse.look(rest.terms, p.id, p.cost).funded for p, purse in turns)
 
     def ranks(self) -> list[int]:
-        """By the tie rule."""
+        """Return each project's rank under the tie-breaking rule, by project index."""
         standing = self.standing
         tie = [
             standing.ties.key(p, p.cost, standing.votes[p.id], standing.places[p.id])
@@ -78,11 +82,13 @@ class Method:
 
     @property
     def step(self) -> Number:
-        """By how much ``mes_add1`` raises."""
+        """The amount by which Add1 raises the per-voter budget at each step."""
         return 1 if self.standing.rule.step is None else self.standing.rule.step
 
     def related(self, one: int, two: int) -> bool:
-        """Whether buying one project may matter to the other: a supporter or a group in common."""
+        """Return whether two projects share a supporter or an exclusive group, so that buying one may affect the
+        other.
+        """
         groups, backers = self.shares.electorate.groups, self.shares.backers
         if not set(groups.get(one, ())).isdisjoint(groups.get(two, ())):
             return True
@@ -102,7 +108,7 @@ class Method:
         return Fraction(data.budget, data.cast) if data.cast else Fraction(0)
 
     def runs(self, rank: Sequence[int]) -> Runs:
-        """Runs with equals in this order."""
+        """Return a function that runs Equal Shares from a per-voter budget, breaking ties by `rank`."""
 
         def run(start: Fraction, lower: SharesRun | None = None, prove: bool = False) -> SharesRun | None:
             return self.shares.run(start, rank, lower, prove)
@@ -110,12 +116,14 @@ class Method:
         return run
 
     def starts(self) -> tuple[Fraction, Fraction]:
-        """The first start of ``mes_add1`` and its step, in the run's unit."""
+        """Return Add1's first per-voter budget and its increment, in the run's unit."""
         whole, unit = Fraction(self.standing.rule.whole), self.shares.electorate.unit
         return floor(self._share / whole) * whole / unit, Fraction(self.step) / unit
 
     def within(self, projects: Sequence[int]) -> bool:
-        """Whether there is money for what was bought; the last may go over by the overshoot allowance."""
+        """Return whether the purchases fit the budget; only the last may exceed it, by at most the overshoot
+        allowance.
+        """
         budget, over = self.standing.data.budget, self.standing.rule.overshoot
         costs = [self.standing.data.projects[place].cost for place in projects]
         spent = sum(costs)
@@ -125,7 +133,7 @@ class Method:
         return self.standing.data.projects[bought.project]
 
     def _purchases(self, course: SharesRun) -> list[AllocationStep]:
-        """The turns of what was bought. `remaining` is what the budget still held before."""
+        """Return an allocation step for each purchase, with the budget that remained before it."""
         turns = []
         remaining = self.standing.data.budget
         for bought in course.bought:
@@ -139,7 +147,9 @@ class Method:
         return turns
 
     def _completion(self, places: Sequence[int], rank: Sequence[int]) -> Completion:
-        """Greedy, over what was not bought, with what is left and what is left of the allowance."""
+        """Run the greedy completion on the projects not bought (`places` are bought), with the leftover budget and
+        allowance.
+        """
         standing = self.standing
         bought = {standing.data.projects[place].id: standing.data.projects[place].cost for place in places}
         contest = [p for p in standing.data.projects if not p.withdrawn and p.id not in bought]
@@ -158,7 +168,9 @@ class Method:
         completion: Completion | None,
         rank: Sequence[int],
     ) -> list[AllocationStep]:
-        """The turns of what was not bought: completed, or too dear; without completion, why nobody could."""
+        """Return allocation steps for the projects not bought: their completion result, or why they were not
+        bought.
+        """
         data = self.standing.data
         if completion is not None:
             found = []
@@ -192,7 +204,10 @@ def _completed(turn: AllocationStep) -> AllocationStep:
 
 
 def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocation:
-    """Count by equal shares, and report every tie that mattered."""
+    """Allocate the budget by the Method of Equal Shares and report every tie that affected the winners.
+
+    `rising` enables Add1 and `completed` the greedy completion.
+    """
     shares = shares_of(standing.data, standing.rule)
     method = Method(standing, shares, rising, completed)
     rank = method.ranks()
@@ -213,7 +228,7 @@ def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocat
 
 
 def _trace(method: Method, outcome: Outcome) -> Trace:
-    """Amounts in the data's unit again."""
+    """Build the count's `Trace`, converting amounts back to the data's unit."""
     unit, found = method.shares.electorate.unit, outcome.found
     costs = [project.cost for project in method.standing.data.projects]
 

@@ -1,20 +1,20 @@
-"""Equal shares over tens of thousands of ballots: floats propose, exact integers decide whenever floats cannot tell.
+"""Fast Equal Shares backend for large electorates: floats decide where they provably can, exact integers otherwise.
 
-**Exact money.** What a voter has left is the start minus the prices they paid in full, or nothing (once they paid
-less than a price). So what any set of voters has together is start·N − Σ priceₖ·Nₖ with whole numbers N (voters in
-it) and Nₖ (those who paid priceₖ in full): a few products of integers, over a common denominator that grows with
-each purchase (`_Run.owned`). Every price is computed so, exactly, and only then rounded, once.
+**Exact balances.** A voter has the start (the per-voter budget) minus the prices they paid in full, or nothing once
+they paid less than a price. So any set of voters has start·N − Σ priceₖ·Nₖ, where N counts its voters with money
+and Nₖ those who paid priceₖ in full: a few integer products over a common denominator that grows with each purchase
+(`_Run.owned`). Every price is computed exactly in this way and then rounded once.
 
-**Float money** (`money`) is the start, rounded once, minus rounded prices. With u = 2⁻⁵³, K purchases and every
-figure at most the start s, its error is at most (2K+1)·u·s; `slip` is kept at (K+1)·2·u·s, which is not less.
+**Float balances** (`money`) are the rounded start minus rounded prices. With u = 2⁻⁵³, K purchases and every figure
+at most the start s, the error is at most (2K+1)·u·s; `slip` is (K+1)·2·u·s, which is no less.
 
-**A price from floats.** With the set P of supporters taken to be poor and R voters taken to be rich,
-q = (cost − Σ_P money)/R. For *any* P the true price is not below (cost − Σ_P true money)/R, so q less its error is
-always a lower bound. It is the price itself when those in P have less than it and the others not: this is seen when
-nobody's float money lies within the error of q. The error of q is at most (|P|·slip + γ·cost)/R + 4·u·q, where
-γ = (n+8)·u bounds a sum of n rounded products in whatever order it is added; `_error` returns twice that, plus slip,
-so that its own rounding does not matter. Where somebody lies within it, or two ρ overlap, or the supporters' total is
-within its error of the cost, integers decide.
+**A price from floats.** Assume a set P of supporters is *poor* (cannot pay in full) and the other R voters are
+*rich*; then q = (cost − Σ_P money)/R. For *any* P the true price is at least (cost − Σ_P true money)/R, so q minus
+its error is always a lower bound. q is the price itself if exactly those in P have less than q, which is certain
+when no float balance lies within the error of q. That error is at most (|P|·slip + γ·cost)/R + 4·u·q, where γ =
+(n+8)·u bounds a sum of n rounded products in any order; `_error` returns twice that plus slip, to cover its own
+rounding. Integers decide if a balance lies within the error, two ρ intervals overlap, or the supporters' total is
+within its error of the cost.
 """
 
 from __future__ import annotations
@@ -41,20 +41,26 @@ Mask = NDArray[np.bool_]
 ULP = 2.0**-53
 NEAR = 1 - 2.0**-40
 LEAST = 1e-300
-"""Of somebody who has something left, whatever floats say: never 0, which is kept for those who have nothing."""
+"""The smallest float balance of a voter with money left; 0 is reserved for voters who have exactly nothing."""
 
 
 _Living = tuple[Places, Floats, float]
 
 
 def _total(amounts: Floats, of: Mask) -> float:
-    """The sum of some. (Not a matrix product where there are many: its threads cost more than they bring.)"""
+    """Sum the `amounts` selected by the mask.
+
+    Large arrays avoid the matrix product, whose threads cost more than they save.
+    """
     return float(amounts @ of) if len(amounts) < 8192 else float((amounts * of).sum())
 
 
 @dataclass(frozen=True, slots=True)
 class _Seen:
-    """Who was found poor, for certain, when a project was last looked at. `part`: whether any of them has something."""
+    """Which supporters certainly could not pay in full at a project's last evaluation.
+
+    `part`: whether any of them has money.
+    """
 
     backers: Places
     money: Floats
@@ -65,7 +71,7 @@ class _Seen:
 
 @dataclass(frozen=True, slots=True)
 class Shares:
-    """The electorate, ready to be run from any start: voters of each distinct ballot, supporters of each project."""
+    """The numpy backend's input: the voter count of each distinct ballot and the supporters of each project."""
 
     electorate: Electorate
     weights: Floats
@@ -74,7 +80,7 @@ class Shares:
 
     @classmethod
     def of(cls, data: RoundData, electorate: Electorate) -> Shares:
-        """Who supports what, in `data`."""
+        """Index the distinct ballots in `data` by the projects they support."""
         count = len(data.ballots)
         places = {project.id: place for place, project in enumerate(data.projects)}
         named = [ballot.projects for ballot, _ in data.ballots]
@@ -93,24 +99,27 @@ class Shares:
         return cls(electorate, weights, backers, tuple(int(weights[part].sum()) for part in backers))
 
     def votes(self, project: int) -> int:
-        """How many support it."""
+        """Return the number of voters who support the project."""
         return self.voters[project]
 
     def run(
         self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:
-        """As `Run.go`."""
+        """Run Equal Shares from the per-voter budget `start`; see `Run.go` for `lower` and `prove`."""
         voters = {project: self.votes(project) for project in self.electorate.open}
         return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
-        """A run before its first purchase."""
+        """Return a new run in which every voter has `start` and nothing is bought yet."""
         return _Run(self, start, rank)
 
 
 class _Run(Run):
-    """The state between two purchases. `marks[b, k]`: whether distinct ballot b paid the k-th price in full;
-    `parts[k]`: which paid less, all they had. `living`: a project's supporters, most of whom have something."""
+    """A run with float balances backed by exact integer records.
+
+    `marks[b, k]`: whether distinct ballot b paid price k in full. `parts[k]`: the ballots that paid less, emptying
+    their balance. `living`: each project's supporters, pruned of most who have nothing left.
+    """
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
@@ -122,19 +131,24 @@ class _Run(Run):
         self.money: Floats = np.full(count, float(start))
         self.marks: NDArray[np.uint8] = np.zeros((count, len(shares.electorate.open)), np.uint8)
         self.parts: list[Places] = []
-        self.prices: list[tuple[int, int]] = []  # (by which the denominator grew, the price over it then)
+        # (factor by which the denominator grew, the price over the new denominator)
+        self.prices: list[tuple[int, int]] = []
         self.weights = shares.weights
         self.living: dict[int, _Living] = {}
         self.votes = shares.voters
 
     def bound(self, votes: int) -> Bound:
-        """Rounded down."""
+        """Return 1/votes as a float, rounded down."""
         return 1 / votes * NEAR
 
-    # Floats
+    # Float arithmetic
 
     def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
-        """Newton's way from below: who has less than the price so far is poor, the rest pay more, until nobody is."""
+        """Return bounds on the project's ρ, or None if its supporters cannot afford it.
+
+        Newton's method from below: supporters with less than the current price pay all they have, which raises the
+        price for the rest, until no one else falls short.
+        """
         cost = self.costs[project]
         if not cost:
             return Look(project, 0.0, 0.0, exact=Fraction(0))
@@ -168,12 +182,15 @@ class _Run(Run):
         if bound > each - error and _total(weights, money < each - error) != lost:
             return self._exact_look(project, backers, each - error, each + error)
         seen = _Seen(backers, money, poor, int(rich), bool(poors))
-        if not poors:  # everybody who has something pays alike: ρ = 1/votes
+        if not poors:  # Every supporter with money pays equally: ρ = 1/votes.
             return Look(project, 1 / rich * NEAR, 1 / rich / NEAR, int(rich), floor=floor, seen=seen)
         return Look(project, low, (each + error) / price / NEAR, floor=floor, seen=seen)
 
     def _living(self, project: int) -> tuple[_Living, Floats]:
-        """Its supporters, their voters, how many; and what each has. Those with nothing left go now and then."""
+        """Return the project's (supporting ballots, their voter counts, total voters) and each ballot's balance.
+
+        Ballots with nothing left are pruned once they make up more than a quarter.
+        """
         found = self.living.get(project)
         if found is None:
             backers = self.shares.backers[project]
@@ -186,25 +203,27 @@ class _Run(Run):
         return found, money
 
     def _error(self, poor: float, rich: float, cost: float, price: float, count: int) -> float:
-        """By how much a price from floats may be wrong, with somebody's money compared with it."""
+        """Return the error bound for a float price, including the error of a balance compared with it."""
         return 2 * ((poor * self.slip + (count + 8) * ULP * cost) / rich + 4 * ULP * price) + self.slip
 
     def _affordable(self, cost: int, living: _Living, total: float) -> bool:
-        """Whether they have the cost together."""
+        """Return whether the supporters' combined balance covers `cost`, using integers if the float `total` is too
+        close.
+        """
         price = float(cost)
         error = 2 * (living[2] * self.slip + (len(living[0]) + 8) * ULP * max(total, price))
         if abs(total - price) > error:
             return total > price
         return self.owned(living[0]) >= cost * self.denominator
 
-    # Integers
+    # Exact integer arithmetic
 
     def owned(self, backers: Places) -> int:
-        """What these have together, exactly, over the common denominator."""
+        """Return the exact combined balance of these ballots' voters, as a numerator over the common denominator."""
         return self._kept(backers[self.money[backers] > 0])
 
     def _kept(self, backers: Places) -> int:
-        """The start of these less the prices they paid in full."""
+        """Return these voters' starting budgets minus the prices they paid in full, over the common denominator."""
         weights = self.weights[backers]
         found = self.start * int(weights.sum())
         paid = weights @ self.marks.take(backers, axis=0)[:, : len(self.prices)]
@@ -219,10 +238,11 @@ class _Run(Run):
         return Look(project, near * NEAR, near / NEAR, 0 if self.money[backers[~full]].any() else payers, rho)
 
     def _divide(self, project: int, backers: Places, low: float, high: float) -> tuple[int, int, Mask]:
-        """The price as rest/(payers·denominator), and who of `backers` pays it in full.
+        """Split a project's cost exactly: return (rest, payers, mask of `backers` who pay in full).
 
-        The true price is not below `low`; who has less is poor. Who has `high` or more is rich if the price turns
-        out not to reach them, else all are tried. Those between are put in order exactly.
+        The price is rest/(payers·denominator) and is at least `low`, so anyone with less pays all they have.
+        Balances between `low` and `high` are sorted exactly; those above are examined only if the price may reach
+        them.
         """
         money = self.money[backers]
         while True:
@@ -242,7 +262,7 @@ class _Run(Run):
             high = inf
 
     def _amounts(self, backers: Places, members: Places) -> list[tuple[int, Places]]:
-        """Exact amounts of `members` (places in `backers`), least first, with who has them."""
+        """Group `members` (indexes into `backers`) by exact balance; return (balance, members) pairs, lowest first."""
         if not len(members):
             return []
         if not self.prices:
@@ -254,14 +274,16 @@ class _Run(Run):
         return sorted(found, key=lambda one: one[0])
 
     def _amount(self, paid: NDArray[Any]) -> int:
-        """What one has who paid these prices in full, over the common denominator."""
+        """Return the balance, over the common denominator, of a voter who paid in full the prices flagged in
+        `paid`.
+        """
         found = self.start
         for (growth, price), did in zip(self.prices, paid, strict=True):
             found = found * growth - (price if did else 0)
         return found
 
     def rho(self, look: Look) -> Fraction:
-        """Its exact ρ."""
+        """Return the evaluated project's exact ρ, computing and caching it if needed."""
         if look.exact is None and look.votes:
             look.exact = Fraction(1, look.votes)
         if look.exact is None:
@@ -272,12 +294,14 @@ class _Run(Run):
         return look.exact
 
     def _between(self, look: Look) -> tuple[float, float]:
-        """Who has less than the one pays all, who has the other or more pays the price."""
+        """Return balances (low, high): a supporter below low pays all they have; one at or above high pays the full
+        price.
+        """
         cost = float(self.costs[look.project])
         return float(look.low) * cost * NEAR - self.slip, float(look.high) * cost / NEAR + self.slip
 
     def pay(self, look: Look) -> Bought:
-        """The exact price from every supporter, or all they have; floats follow, rounded once."""
+        """Charge each supporter the exact price, or their whole balance if less, and update the float balances."""
         if not self.costs[look.project]:
             backers = self.shares.backers[look.project]
             self._enter(backers, backers[:0], 1, 0)
@@ -288,7 +312,7 @@ class _Run(Run):
         self.slip += self.unit_slip
         left = self.money[full] - rest // common / self.denominator
         self.money[full] = np.maximum(left, LEAST)
-        if look.seen is None:  # else they have more than the price, by more than floats may be wrong
+        if look.seen is None:  # Otherwise every payer has more than the price by more than the float error.
             for amount, members in self._amounts(full, np.flatnonzero(left <= 2 * self.slip)):
                 if not amount:
                     self.money[full[members]] = 0
@@ -297,7 +321,9 @@ class _Run(Run):
         return Bought(look.project, rest // common, self.denominator, payers, part, look.high, look.votes)
 
     def _shared(self, look: Look) -> tuple[int, int, Places, Places]:
-        """The price as rest/(payers·denominator), who pays it in full, and who pays less, all they have."""
+        """Return (rest, payers, ballots paying in full, ballots emptied) for a purchase priced at
+        rest/(payers·denominator).
+        """
         seen: _Seen | None = look.seen
         if seen is None:
             backers = self.living[look.project][0]
@@ -309,20 +335,23 @@ class _Run(Run):
         return rest, seen.payers, seen.backers[~seen.poor], emptied
 
     def _enter(self, payers: Places, emptied: Places, growth: int, price: int) -> None:
-        """Into the exact books."""
+        """Record a purchase in the exact accounts: who paid in full, who was emptied, and the price."""
         self.marks[payers, len(self.prices)] = 1
         self.denominator *= growth
         self.prices.append((growth, price))
         self.parts.append(emptied)
 
-    # For going through a course again
+    # Replaying a run
 
     def together(self, project: int) -> Fraction:
-        """Exactly."""
+        """Return the exact combined balance of the project's supporters."""
         return Fraction(self.owned(self._living(project)[0][0]), self.denominator)
 
     def paid(self, project: int) -> list[Fraction]:
-        """Exactly. Who paid part of a price had what is left of the start by the prices they paid in full."""
+        """Return the exact total that the project's supporters paid towards each purchase so far.
+
+        A partial payer paid the start minus the prices they had paid in full.
+        """
         backers = self.shares.backers[project]
         found = []
         denominator = self.course.start.denominator

@@ -1,4 +1,4 @@
-"""Equal shares in plain fractions: what a Python without numpy counts with. The same result, only slower."""
+"""Equal Shares backend in exact fractions, used without numpy. Same result, but slower."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.voting.counting.round_data import RoundData
 
 @dataclass(frozen=True, slots=True)
 class Shares:
-    """The electorate, ready to be run from any start."""
+    """The plain backend's input: the voter count of each distinct ballot and the supporters of each project."""
 
     electorate: Electorate
     weights: tuple[int, ...]
@@ -21,7 +21,7 @@ class Shares:
 
     @classmethod
     def of(cls, data: RoundData, electorate: Electorate) -> Shares:
-        """Who supports what, in `data`."""
+        """Index the distinct ballots in `data` by the projects they support."""
         found: list[list[int]] = [[] for _ in data.projects]
         places = {project.id: place for place, project in enumerate(data.projects)}
         for number, (ballot, _) in enumerate(data.ballots):
@@ -30,25 +30,25 @@ class Shares:
         return cls(electorate, tuple(times for _, times in data.ballots), tuple(map(tuple, found)))
 
     def votes(self, project: int) -> int:
-        """How many support it."""
+        """Return the number of voters who support the project."""
         return sum(self.weights[n] for n in self.backers[project])
 
     def run(
         self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:
-        """As `Run.go`."""
+        """Run Equal Shares from the per-voter budget `start`; see `Run.go` for `lower` and `prove`."""
         voters = {
             project: sum(self.weights[n] for n in self.backers[project]) for project in self.electorate.open
         }
         return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
-        """A run before its first purchase."""
+        """Return a new run in which every voter has `start` and nothing is bought yet."""
         return _Run(self, start, rank)
 
 
 class _Run(Run):
-    """`left`: what a voter of each distinct ballot has."""
+    """A run with exact balances. `left` is the per-voter balance for each distinct ballot."""
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
@@ -57,11 +57,14 @@ class _Run(Run):
         self.payments: list[dict[int, Fraction]] = []
 
     def bound(self, votes: int) -> Bound:
-        """Exact."""
+        """Return exactly 1/votes."""
         return Fraction(1, votes)
 
     def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
-        """The poorest pay all they have, as long as they have less than an equal part of the rest."""
+        """Compute the project's exact ρ, or return None if its supporters cannot afford it.
+
+        Poorest first, supporters pay all they have while that is less than an equal split of the remaining cost.
+        """
         cost = self.costs[project]
         backers, weights = self.shares.backers[project], self.shares.weights
         if not cost:
@@ -81,12 +84,12 @@ class _Run(Run):
         return Look(project, rho, rho, 0 if poor else payers, rho)
 
     def rho(self, look: Look) -> Fraction:
-        """Known already."""
+        """Return the exact ρ that `look` already computed."""
         assert look.exact is not None
         return look.exact
 
     def pay(self, look: Look) -> Bought:
-        """The price from every supporter, or all they have."""
+        """Charge each supporter the price, or their whole balance if less, and return the purchase."""
         price = self.rho(look) * self.costs[look.project]
         full = part = 0
         payments = {}
@@ -100,11 +103,11 @@ class _Run(Run):
         return Bought(look.project, price.numerator, price.denominator, full, part, look.high, look.votes)
 
     def together(self, project: int) -> Fraction:
-        """Added up."""
+        """Return the combined balance of the project's supporters."""
         return sum((self.left[n] * self.shares.weights[n] for n in self.shares.backers[project]), Fraction(0))
 
     def paid(self, project: int) -> list[Fraction]:
-        """Added up, purchase by purchase."""
+        """Return the total that the project's supporters paid towards each purchase so far."""
         backers, weights = self.shares.backers[project], self.shares.weights
         return [
             sum((one.get(n, Fraction(0)) * weights[n] for n in backers), Fraction(0)) for one in self.payments

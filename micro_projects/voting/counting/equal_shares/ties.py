@@ -1,13 +1,14 @@
-"""Which ties of equal shares mattered: would another order of equal projects have funded others?
+"""Find the Equal Shares ties that mattered: those where another tie-breaking order funds different projects.
 
-A tie is a choice among projects with exactly the least ρ. Each other choice is tried: equals are put in an order that
-keeps the choices before it and makes this one, everything is counted again, and the ties that come up on that way are
-tried in turn. So every order of equals is tried that makes a difference to what is bought when. A choice makes none,
-and is passed over, when the project shares no supporter and no group with those it is tied with: they leave each
-other's ρ alone, and all of them are bought before any other (`Run` leaves out more such choices by itself).
+A tie is a choice among projects with exactly the lowest ρ. Each alternative is tried by recounting in an order that
+preserves the earlier choices and changes this one; ties that arise in the recount are tried in turn. This covers
+every order that changes what is bought when. A project that shares no supporter or exclusive group with those it is
+tied with is skipped: they do not affect each other's ρ, and all are bought before any other (`Run` omits further
+harmless ties itself).
 
-In a round lower cost comes before the lot, so the lot decides only among equal costs; these are tried first.
-An order that buys others leaves others to the completion, among whom the lot may decide too.
+In a round, lower cost wins before the random draw applies, so the draw decides only among equal costs; those ties
+are tried first. Different purchases leave different projects to the greedy completion, where the draw may decide
+too.
 """
 
 from __future__ import annotations
@@ -27,11 +28,11 @@ from micro_projects.voting.counting.tied import ties_that_mattered
 from micro_projects.voting.counting.ties import Tie, TieRule
 
 MOST_TRIALS = 60
-"""Counts made for one count's ties. Where they do not suffice to rule out a difference, a lot is asked for."""
+"""Maximum recounts spent on one count's ties. If they cannot rule out a difference, a random draw is required."""
 
 
 class Outcome(Protocol):
-    """What an order of equals leads to."""
+    """The result of a count under one tie-breaking order."""
 
     @property
     def found(self) -> Raised: ...
@@ -45,7 +46,9 @@ class Outcome(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Trial:
-    """Another order: each place's rank in it, the choices made on purpose, what it led to."""
+    """A recount under another tie-breaking order: each project's rank, the ties deliberately changed, and the
+    outcome.
+    """
 
     rank: Sequence[int]
     choices: tuple[Choice, ...]
@@ -54,9 +57,11 @@ class Trial:
 
 @dataclass(slots=True)
 class Trials:
-    """Counts again in other orders. `rank`: the order used. `among`: whether a choice between two is to be tried.
+    """Recounts under alternative tie-breaking orders.
 
-    `completing`: the choices with which the completion of an outcome funds others, if there are such.
+    `rank` is the order actually used and `used` its winners. `among` says whether a tie between two projects is to
+    be tried. `completing` returns tie choices, if any, under which an outcome's greedy completion funds other
+    projects.
     """
 
     rank: Sequence[int]
@@ -71,13 +76,15 @@ class Trials:
     def differing(
         self, choice: Choice, kept: Sequence[Choice], made: tuple[Choice, ...] = ()
     ) -> Trial | None:
-        """An order that keeps these choices, decides `choice` differently, and funds others than were funded."""
+        """Find a tie-breaking order that preserves `kept`, decides `choice` differently and changes the winners;
+        else None.
+        """
         for instead in self._worth_trying(choice):
             rest = tuple(place for place in (choice.first, *choice.rest) if place != instead)
             now = Choice(instead, rest, choice.rho)
             rank = self._order([*kept, now])
             if rank is None:
-                continue  # decided already by those kept
+                continue  # The preserved choices already decide this tie.
             if not self.left:
                 return Trial(rank, (*made, now), self.count(self.rank)) if self.cautious else None
             self.left -= 1
@@ -90,7 +97,8 @@ class Trials:
                     return found
                 ahead.append(later)
             if last := self.completing(outcome):
-                rank = self._order([*ahead, *last]) or rank  # else a lot, needless at worst
+                # On a contradiction, require a draw anyway; at worst it is unnecessary.
+                rank = self._order([*ahead, *last]) or rank
                 return Trial(rank, (*made, now, *last), self.count(rank))
         return None
 
@@ -101,7 +109,9 @@ class Trials:
             yield from (one for one in choice.rest if one not in free and self.among(choice.first, one))
 
     def _order(self, choices: Sequence[Choice]) -> list[int] | None:
-        """The used order changed as little as `choices` ask; None when they contradict each other."""
+        """Return the used ranking changed as little as needed to satisfy `choices`, or None if they contradict each
+        other.
+        """
         before: dict[int, set[int]] = {}
         for choice in choices:
             for place in choice.rest:
@@ -126,7 +136,10 @@ def decided_ties(
     count: Callable[[Sequence[int]], Outcome],
     related: Callable[[int, int], bool],
 ) -> list[Tie]:
-    """The reports: one for each choice that mattered, of the lot where it could decide it."""
+    """Return a report for each tie among Equal Shares purchases that affected the winners.
+
+    Ties that the random draw could decide are reported separately from those decided by cost.
+    """
     costs = [project.cost for project in standing.data.projects]
     kinds: list[tuple[TieRule, Callable[[int, int], bool]]] = [(standing.ties.rule, lambda one, two: True)]
     if standing.ties.rule == "lot":
@@ -152,7 +165,7 @@ def decided_ties(
 
 
 def completion_ties(standing: ScoredRound, completion: Completion) -> list[Tie]:
-    """As in a greedy count."""
+    """Return the ties in the greedy completion that affected the winners."""
     found: list[Tie] = []
     at = 0
     for _, equal in groupby(completion.contest, key=lambda p: standing.scores[p.id]):
@@ -163,7 +176,10 @@ def completion_ties(standing: ScoredRound, completion: Completion) -> list[Tie]:
 
 
 def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Choice]:
-    """A draw with which the completion of `other` funds others. That of the purchases `used` has its own reports."""
+    """Return tie choices under which a random draw makes the completion of `other` fund different projects.
+
+    Empty if `other` has the same purchases as `used`, whose completion is reported separately.
+    """
     if other.completion is None or set(other.found.course.projects) == set(used.found.course.projects):
         return []
     for tie in completion_ties(standing, other.completion):
@@ -174,7 +190,7 @@ def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Ch
 
 
 def _equals(standing: ScoredRound, kind: TieRule, other: Trial) -> set[int]:
-    """Among whom the choices were made; the lot's only among equal costs."""
+    """Return the projects involved in a trial's changed ties; for a random draw, only those of equal cost."""
     projects = standing.data.projects
     costs = {projects[choice.first].cost for choice in other.choices}
     tied = {place for choice in other.choices for place in (choice.first, *choice.rest)}
@@ -182,7 +198,9 @@ def _equals(standing: ScoredRound, kind: TieRule, other: Trial) -> set[int]:
 
 
 def _passed(standing: ScoredRound, trials: Trials, other: Trial, equals: set[int]) -> set[int]:
-    """Who else must change places for the outcome of `other`, where it is not enough that `equals` change theirs."""
+    """Return the further projects that must be reordered to get `other`'s winners, if reordering `equals` is not
+    enough.
+    """
     winners = frozenset(other.outcome.winners)
     tied = equals | _tied(standing, other.outcome)
     used, instead = sorted(tied, key=trials.rank.__getitem__), sorted(tied, key=other.rank.__getitem__)
@@ -196,7 +214,7 @@ def _passed(standing: ScoredRound, trials: Trials, other: Trial, equals: set[int
 
 
 def _tied(standing: ScoredRound, outcome: Outcome) -> set[int]:
-    """All who are equal to another on the way to `outcome`: in a purchase, or in score and cost in the completion."""
+    """Return all projects tied anywhere in `outcome`: in ρ at a purchase, or in score and cost in the completion."""
     found = {place for choice in outcome.found.ties for place in (choice.first, *choice.rest)}
     contest = outcome.completion.contest if outcome.completion else ()
     alike = Counter((standing.scores[p.id], p.cost) for p in contest)
@@ -211,7 +229,7 @@ def _report(
     other: Trial,
     places: set[int],
 ) -> Tie:
-    """Both orders of `places`, and who of them, or of others whose fate it changes, is funded in either."""
+    """Build a `Tie` with both orders of `places` and, for each order, which of the affected projects are funded."""
     projects, lot = standing.data.projects, standing.ties.lot
     names = {projects[place].id for place in places}
     told = names | (set(outcome.winners) ^ set(other.outcome.winners))

@@ -1,14 +1,8 @@
-"""What a count by equal shares leaves behind, exact, so that every step of it can be told and checked again.
+"""The exact record of an Equal Shares count, from which every step can be explained and verified.
 
-`Allocation.trace` is a `Trace` under `mes`, `mes_add1` and the two with ``+greedy``, None under the greedy kinds.
-Every voter starts with `start`. Purchase after purchase, each supporter who still has `price` pays it, each who
-has less pays all of it; so what a voter has left is `start` minus the prices they paid, or nothing. All that
-anybody had, paid and has left therefore follows from `purchases`, and `Flow` and `Stand` say it for one project:
-
-    flows(counted) -> dict[str, Flow]                     every project, a few milliseconds altogether
-    stands(counted, project) -> tuple[Stand, ...]         one project before each purchase, and at the end
-
-(both in flows.py, both exact).
+`Allocation.trace` is a `Trace` under the Equal Shares rules and None under the greedy rules. Every voter starts
+with `start`. At each purchase a supporter pays `price`, or their whole balance if that is less, so every balance
+follows from `purchases`. `flows` and `stands` in flows.py derive the per-project `Flow` and `Stand`.
 """
 
 from __future__ import annotations
@@ -24,12 +18,12 @@ from micro_projects.voting.counting.round_data import Number, Project
 class Purchase:
     """One project bought by its supporters.
 
-    rho     the price of one unit of cost: the least ρ with Σ min(money left, ρ·cost) = cost over supporters
-    price   ρ·cost: what each supporter paid who had as much
-    full    how many voters paid `price`
-    part    how many paid less: all they had left, but not nothing. Exactly: full·price + what these had = cost
+    `rho`: the price per unit of cost, the least ρ with Σ min(balance, ρ·cost) = cost over its supporters.
+    `price`: ρ·cost, paid by each supporter who had that much.
+    `full`: the number of voters who paid `price`.
+    `part`: the number who paid their whole, smaller, non-zero balance.
 
-    A project of cost 0 is bought at ρ = 0, price 0. ``1/rho`` are its effective votes (None at ρ = 0).
+    A project of cost 0 is bought at ρ = 0.
     """
 
     project: str
@@ -41,14 +35,17 @@ class Purchase:
 
     @property
     def effective_votes(self) -> Fraction | None:
-        """1/ρ: as many voters paying all alike would have given the same price."""
+        """The effective vote count 1/ρ: how many voters paying equally would give the same price. None if ρ is 0."""
         return 1 / self.rho if self.rho else None
 
 
 @dataclass(frozen=True, slots=True)
 class Completion:
-    """The ``+greedy`` part. `contest`: the projects it looked at, in rank order; `purses[i]`: the money before
-    turn i of them, with one more at the end. `terms` as in a greedy count."""
+    """The greedy completion (``+greedy``).
+
+    `contest`: the projects considered, in rank order. `purses[i]`: the budget state before project i, plus a final
+    one. `terms`: as in a greedy count.
+    """
 
     contest: tuple[Project, ...]
     purses: tuple[BudgetState, ...]
@@ -57,16 +54,16 @@ class Completion:
 
 @dataclass(frozen=True, slots=True)
 class Trace:
-    """The course of a count by equal shares.
+    """The record of an Equal Shares count.
 
-    voters       n, how many share: every counted ballot, empty ones too
-    start        money per voter: budget/n (``mes``), that rounded down (`Rule.whole`) + raises·step (``mes_add1``)
-    raises       by how many steps ``mes_add1`` raised the start, 0 for ``mes``
-    step         the step of ``mes_add1`` in the data's amounts, None for ``mes``
-    purchases    in order
-    dearer       ``mes_add1``: what the outcome one step further would have cost, more than there is; None for
-                 ``mes``, and when it ended because nothing was left that more money could have bought
-    completion   the ``+greedy`` part, None without
+    `voters`: n, the number of counted ballots, including empty ones.
+    `start`: the per-voter budget: budget/n, or for Add1 that rounded down to `Rule.whole` plus raises·step.
+    `purchases`: in order.
+    `raises`: the number of Add1 steps; 0 without Add1.
+    `step`: the Add1 increment in the data's amounts; None without Add1.
+    `dearer`: the over-budget cost of the outcome one Add1 step further; None without Add1, or if more money could
+    have bought nothing more.
+    `completion`: the greedy completion, or None.
     """
 
     voters: int
@@ -80,11 +77,11 @@ class Trace:
 
 @dataclass(frozen=True, slots=True)
 class Flow:
-    """The money of one project's supporters: as many as `votes`; who names it twice is one of them, who gave it
-    no more than 0 points is none.
+    """The money of one project's supporters, where start = left + Σ paid exactly.
 
-    start = left + Σ paid, exactly. `paid` has one amount per purchase, in their order, 0 where they paid nothing;
-    for a bought project its own purchase is among them, and there it is its cost.
+    `votes` counts supporters: a voter who names the project twice counts once, and one who gives it no positive
+    points not at all. `paid` has one amount per purchase, in order; for the project's own purchase that is its
+    cost.
     """
 
     project: str
@@ -96,11 +93,10 @@ class Flow:
 
 @dataclass(frozen=True, slots=True)
 class Stand:
-    """How one project stood before purchase `round` (from 0; after the last purchase: as many as there are).
+    """One project's position before purchase number `round` (from 0), or after the last purchase.
 
-    money   what its supporters then had together
-    rho     at which it could have been bought, None when `money` was less than its cost. (A project already
-            bought, excluded by its group or withdrawn has no further stands.)
+    `money`: its supporters' combined balance. `rho`: the ρ at which it could have been bought; None if `money` was
+    below its cost. A project that is bought, excluded or withdrawn has no further entries.
     """
 
     round: int

@@ -1,4 +1,7 @@
-"""Published rounds, read and written."""
+"""Read and write rounds in Pabulib's ``.pb`` format (pabulib.org).
+
+Start with `reading.py` and `writer.py`.
+"""
 
 from micro_projects.voting.counting.pabulib.reading import read
 from micro_projects.voting.counting.pabulib.writer import write

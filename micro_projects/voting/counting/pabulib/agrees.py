@@ -1,8 +1,8 @@
-"""Which rule's name a ``.pb`` file may carry: the one by which the format's own checker finds the same winners.
+"""Choose the rule name for an exported ``.pb`` file, such that Pabulib's checker finds the same winners.
 
-The checker counts again with arithmetic of its own: money as floats under the greedy kinds, rounded down to whole
-amounts under equal shares and when it looks for unused money. Where that leads elsewhere, or it cannot count the
-rule at all, the file names the rule ``greedy-custom`` or ``unknown``, and its comment says what was done.
+The checker recounts with its own arithmetic: floats under the greedy rules, and amounts rounded down to integers
+under Equal Shares and in its unused-budget test. If that gives other winners, or it does not support the rule, the
+file names ``greedy-custom`` or ``unknown`` and its comment describes the actual rule.
 """
 
 from __future__ import annotations
@@ -27,16 +27,17 @@ NAMES: Mapping[str, str] = {
 }
 MARK_COST = 999_999_999
 MOST_RAISES = 2_000
-"""Raises of a share that the checker, which takes every one of them, is asked to count."""
+"""The most Add1 steps the checker is expected to run; it tries them one by one."""
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """A round's figures as the file gives them, in the currency.
+    """A round's figures as written to the file, in currency units.
 
-    `order`: the projects. `costs`: with the mark for what can never be funded; `beyond`: the real cost of those
-    only dearer than the budget. `ballots`: how many rows. `scored`: whether there is a score column; `whole`:
-    whether every score is a whole number. `over`: funded beyond what remained (marked 2).
+    `order`: project ids. `costs`: with the marker cost for projects that can never be funded. `beyond`: the real
+    cost of projects that exceed the budget. `ballots`: the number of vote rows. `scored`: whether there is a score
+    column. `whole`: whether all scores are integers. `over`: projects funded from the overshoot allowance (marked
+    2).
     """
 
     order: Sequence[str]
@@ -50,7 +51,9 @@ class Shown:
 
 
 def rule_shown(counted: Count, shown: Shown) -> str:
-    """The format's name for what was done."""
+    """Return the rule name for the file's META: the standard one if Pabulib's checker would agree, else a custom
+    one.
+    """
     rule = counted.rule
     name = NAMES.get(rule.name, "unknown")
     if not name.startswith("greedy"):
@@ -63,7 +66,9 @@ def rule_shown(counted: Count, shown: Shown) -> str:
 
 
 def _same_greedy(counted: Count, shown: Shown) -> bool:
-    """The checker's greedy count, its floats and its look for unused money."""
+    """Return whether Pabulib's checker, with its float greedy count and unused-budget test, would accept the
+    winners.
+    """
     least = counted.allocation.threshold
     no_skip = counted.rule.name == "greedy_no_skip"
     left = float(shown.budget)
@@ -86,11 +91,12 @@ def _same_greedy(counted: Count, shown: Shown) -> bool:
 
 
 def _same_shares(counted: Count, shown: Shown) -> bool:
-    """The checker's equal shares: whole amounts, equals by lower cost, then votes, and beyond that it gives up.
+    """Return whether Pabulib's checker would find the same Equal Shares winners.
 
-    It counts approval ballots only, and takes anything for the others. Its Add1 begins with the whole budget
-    shared exactly, then raises from the share rounded down; it never ends where everything wished for is bought, and
-    takes years where only a project with the mark's cost is left.
+    The checker uses integer amounts, breaks ties by lower cost and then votes, and fails on any remaining tie. It
+    recounts only approval ballots and accepts any result for other forms. Its Add1 first shares the budget exactly,
+    then raises from the share rounded down; it never ends if every supported project is bought, and takes years if
+    only a project with the marker cost is left.
     """
     data = counted.data
     if data.form != "approval":

@@ -1,4 +1,4 @@
-"""The ballots of a ``.pb`` file: every vote type into one plain ballot, equal ones put together."""
+"""Parse the VOTES section of a ``.pb`` file, of any vote type, into distinct ballots with multiplicities."""
 
 from __future__ import annotations
 
@@ -22,29 +22,29 @@ VOTE_TYPES: dict[str, Form] = {
 
 
 class _Oddities:
-    """Counts odd ballots by kind and remembers the first line of each."""
+    """Counts of irregular ballots by kind, with the first line of each kind."""
 
     def __init__(self) -> None:
         self.found: dict[str, tuple[int, int]] = {}
 
     def add(self, code: str, line: int) -> None:
-        """One more of `code`."""
+        """Count one more irregularity of kind `code`, found on `line`."""
         times, first = self.found.get(code, (0, line))
         self.found[code] = (times + 1, first)
 
     def notes(self) -> list[Note]:
-        """One note a kind."""
+        """Return one warning for each kind of irregularity."""
         return [note(code, ballots=n, line=line) for code, (n, line) in self.found.items()]
 
 
 def read_ballots(
     table: Table, kind: str, projects: frozenset[str]
 ) -> tuple[Form, int | None, tuple[tuple[Ballot, int], ...], list[Note]]:
-    """The form, k of a Borda count k, k−1, …, the distinct ballots with multiplicities, and what was odd.
+    """Parse the VOTES table; return (ballot form, top Borda score, distinct ballots with counts, warnings).
 
-    `kind` is the vote type. Ordinal ballots that carry points are scored by them, as published scores
-    are; points k, k−1, … on every ballot are that Borda count. Refused for an unknown project, points that
-    are no numbers or do not match, a missing column.
+    `kind` is the Pabulib vote type. Ordinal ballots with a points column are scored by those points, as published
+    scores are; if every ballot gives k, k−1, … they are a Borda count with top score k. Raises `Refused` for an
+    unknown project, invalid or mismatched points, or a missing column.
     """
     for column in ("voter_id", "vote"):
         table.require_column(column)
@@ -64,7 +64,7 @@ def read_ballots(
 
 
 def _borda_top(table: Table) -> int | None:
-    """k, when every ballot gives k, k−1, … in its order."""
+    """Return k if every ballot gives the points k, k−1, … in order; otherwise None."""
     tops = set()
     for row in table.rows:
         points, named = _items(table.cell(row, "points")), _items(table.cell(row, "vote"))
@@ -85,7 +85,10 @@ def _borda_top(table: Table) -> int | None:
 def _ballots(
     table: Table, kind: str, form: Form, projects: frozenset[str], odd: _Oddities
 ) -> Iterator[Ballot]:
-    """Each row's ballot. The voters' ids are looked at here and go no further."""
+    """Yield each row's ballot, noting irregularities in `odd`.
+
+    Voter ids are checked for duplicates, then discarded.
+    """
     voters = set()
     for row in table.rows:
         voter = table.cell(row, "voter_id")
@@ -105,7 +108,7 @@ def _ballots(
 
 
 def _ballot(table: Table, row: Row, form: Form, named: list[str]) -> Ballot:
-    """The order is kept only where it means something, so that more ballots are equal."""
+    """Build a row's ballot, sorting its projects unless it is ranked, so that equivalent ballots compare equal."""
     if form == "approval":
         return Ballot(tuple(sorted(named)))
     if form == "ranked":

@@ -1,4 +1,7 @@
-"""The ballots of a large file at once: equal rows are read once. What must be refused is left to be read row by row."""
+"""Fast path for large ``.pb`` files: parse identical vote rows once.
+
+Invalid files fall back to row-by-row parsing.
+"""
 
 from __future__ import annotations
 
@@ -11,22 +14,24 @@ from micro_projects.voting.counting.pabulib.table import Table
 from micro_projects.voting.counting.round_data import Ballot, Form, Number
 
 CODES = ("voter_twice", "empty_ballot", "project_twice", "not_choose_1")
-"""What may be odd about a row, in the order in which it is noticed."""
+"""The kinds of irregular row, in detection order."""
 
 SEPARATOR = "\0"
-"""Joins the ids of a ballot into a text that sorts as the tuple does: no id holds anything below it."""
+"""Joins a ballot's ids into a string that sorts like the tuple, because no id has a lower character."""
 
 
 @dataclass(frozen=True, slots=True)
 class Distinct:
-    """Ballots with how often each was cast, in order; odd rows by kind: how many, and the first one's line."""
+    """Sorted distinct ballots with their counts. `odd`: kind of irregularity → (row count, first line)."""
 
     ballots: tuple[tuple[Ballot, int], ...]
     odd: dict[str, tuple[int, int]]
 
 
 def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[str]) -> Distinct | None:
-    """All of them; None when some row has to be refused, or has a character that no row should have."""
+    """Parse the VOTES table into distinct ballots; return None if a row is invalid or a project id contains
+    `SEPARATOR`.
+    """
     votes = table.column("vote")
     if any(SEPARATOR in project for project in projects):
         return None
@@ -48,7 +53,7 @@ def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[st
 
 
 def _oddities(named: list[str], kind: str) -> list[str]:
-    """What is odd about a ballot that names these."""
+    """Return the irregularity codes for a ballot that names these projects."""
     found = [] if named else ["empty_ballot"]
     if len(set(named)) < len(named):
         found.append("project_twice")
@@ -58,7 +63,7 @@ def _oddities(named: list[str], kind: str) -> list[str]:
 
 
 def _voters(table: Table, odd: dict[str, tuple[int, int]]) -> None:
-    """Whether two rows have the same voter. The ids are looked at here and go no further."""
+    """Record rows with a repeated voter id in `odd`. The ids are not retained."""
     voters = table.column("voter_id")
     if len(set(voters)) == len(voters):
         return
@@ -72,11 +77,11 @@ def _voters(table: Table, odd: dict[str, tuple[int, int]]) -> None:
 
 
 _Found = tuple[tuple[tuple[Ballot, int], ...], dict[str, set[object]]]
-"""The ballots, and the odd rows' cells by kind."""
+"""The distinct ballots, and the cells of irregular rows by kind."""
 
 
 def _names(cell: str, projects: frozenset[str]) -> list[str] | None:
-    """The ids in a cell; None when one is unknown."""
+    """Return the project ids in a vote cell, or None if one is unknown."""
     named = cell.split(",")
     if projects.issuperset(named):
         return named
@@ -85,13 +90,17 @@ def _names(cell: str, projects: frozenset[str]) -> list[str] | None:
 
 
 def _without(times: Counter[str], projects: frozenset[str], kind: str, *, in_order: bool) -> _Found | None:
-    """Ballots without points; `in_order`: whether the order of their ids says something."""
+    """Parse vote cells without points into distinct ballots; None if a project is unknown.
+
+    `in_order`: they are ranked.
+    """
     odd: dict[str, set[object]] = {}
     found: dict[str, int] = {}
     for cell, n in times.items():
         named = cell.split(",")
         once = set(named)
-        if len(once) < len(named) or kind == "choose-1" or not once <= projects:  # seldom
+        # Rare, so handled separately.
+        if len(once) < len(named) or kind == "choose-1" or not once <= projects:
             some = _names(cell, projects)
             if some is None:
                 return None
@@ -107,7 +116,7 @@ def _without(times: Counter[str], projects: frozenset[str], kind: str, *, in_ord
 
 
 def _with_points(times: Counter[tuple[str, str]], projects: frozenset[str], kind: str) -> _Found | None:
-    """Ballots with points, by id."""
+    """Parse (vote, points) cells into distinct ballots sorted by project id; None if a cell is invalid."""
     odd: dict[str, set[object]] = {}
     read: dict[str, Number] = {}
     found: Counter[tuple[tuple[str, ...], tuple[Number, ...]]] = Counter()

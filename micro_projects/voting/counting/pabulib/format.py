@@ -1,6 +1,6 @@
-"""The ``.pb`` format as a writer must keep it: keys and columns in their order, forms of their values.
+"""Constraints on a written ``.pb`` file: the order of keys and columns, and the format of their values.
 
-Source: the published field list and its checker (pabulib.org), tested line by line.
+Source: the field list and checker published at pabulib.org.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ META_KEYS = tuple(
 )
 REQUIRED = ("description", "country", "unit", "instance")
 DATES = ("date_begin", "date_end")
-"""The format asks for these too; but none is made up for a round that was brought in without."""
+"""The format requires these too, but dates are not invented for a round imported without them."""
 COMPUTED = frozenset(
     "num_projects num_votes budget vote_type rule min_project_score_threshold fully_funded comment".split()
 )
@@ -49,19 +49,25 @@ _FORMS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r"[A-Z]{3}
 
 
 def need(condition: object, what: str, where: object) -> None:
-    """Go on when `condition` holds, else refuse: `what` the format asks, `where` it is missing."""
+    """Raise `Refused` unless `condition` holds.
+
+    `what` names the format's requirement and `where` the offending item.
+    """
     require(condition, UNWRITABLE, what=what, where=str(where))
 
 
 def cell(text: str, *, items: bool = False) -> str:
-    """`text` as a cell: no space at its ends, no line break; none around commas when it is a list."""
+    """Collapse whitespace in `text` for a cell. With `items`, also remove spaces around commas and empty items."""
     if items:
         return ",".join(" ".join(item.split()) for item in text.split(",") if item.strip())
     return " ".join(text.split())
 
 
 def described(about: Mapping[str, str]) -> dict[str, str]:
-    """The caller's META, tidied and checked; empty values are left out, as the format asks."""
+    """Normalise and validate the caller's META values, dropping empty ones.
+
+    Raises `Refused` if one breaks the format.
+    """
     found = {key: cell(value, items=key in LISTS) for key, value in about.items()}
     found = {key: value for key, value in found.items() if value}
     for key, value in found.items():
@@ -79,17 +85,17 @@ def described(about: Mapping[str, str]) -> dict[str, str]:
 
 
 def dates_of(meta: Mapping[str, str]) -> dict[str, str]:
-    """The dates of a file that was read, as the format writes them; what is no date is left out."""
+    """Return the begin and end dates from a parsed META, in Pabulib's format, omitting invalid ones."""
     written = {key: _YEAR_FIRST.sub(r"\3.\2.\1", meta.get(key, "")) for key in DATES}
     return {key: day for key, day in written.items() if _DATE.fullmatch(day) and "1970" < day[-4:] < "2200"}
 
 
 def _day(date: re.Match[str]) -> tuple[int, int, int]:
-    """Year, month, day; a year alone is its first day, as the checker takes it."""
+    """Return (year, month, day) for a matched date. A bare year means 1 January, as in Pabulib's checker."""
     day, month, year = date.groups()
     return int(year), int(month or 1), int(day or 1)
 
 
 def numbered(comments: Iterable[str]) -> str:
-    """``#1: … #2: …``, the only form of a comment."""
+    """Join comments as ``#1: … #2: …``, the only form Pabulib allows."""
     return " ".join(f"#{number}: {cell(text)}" for number, text in enumerate(comments, start=1))

@@ -1,4 +1,4 @@
-"""What can be wrong with a published file: refusals (unreadable, with the line) and notes (counted all the same)."""
+"""Problems in a ``.pb`` file: errors that stop the count (with the line) and warnings (`Note`) that do not."""
 
 from __future__ import annotations
 
@@ -65,19 +65,19 @@ _NO_LEAST = N_("META 没有写最低得分（min_project_score_threshold），�
 
 @dataclass(frozen=True, slots=True)
 class Note:
-    """Something odd that does not stop the count. `words` is a message id with the places of `facts`."""
+    """A warning that does not stop the count. `words` is a message id whose placeholders `facts` fills."""
 
     code: str
     words: str
     facts: dict[str, str]
 
     def say(self, translate: Callable[[str], str] = str) -> str:
-        """The note as a sentence."""
+        """Return the warning as a translated sentence."""
         return translate(self.words) % self.facts
 
 
 def note(code: str, **facts: object) -> Note:
-    """The note called `code`."""
+    """Build the warning with this code from `NOTES`, with `facts` as its parameters."""
     return Note(code, NOTES[code], {key: str(value) for key, value in facts.items()})
 
 

@@ -1,7 +1,7 @@
-"""A published round read from Pabulib's ``.pb`` format (pabulib.org) into a plain value.
+"""Parse a Pabulib ``.pb`` file (pabulib.org) into a `RoundFile`.
 
-Strict about what decides the count, forgiving where published files differ: LF or CRLF, a BOM, blank
-lines, unknown columns and keys, trailing empty cells, wrong totals. What is odd and harmless is a note.
+Strict about anything that affects the count; tolerant of LF or CRLF, a BOM, blank lines, unknown columns and keys,
+trailing empty cells and wrong totals. Harmless irregularities become warnings.
 """
 
 from __future__ import annotations
@@ -24,11 +24,14 @@ from micro_projects.voting.counting.told_terms import BAD_TERMS, Told, from_comm
 
 _GROUPED = re.compile(r"\d{1,3}(?:,\d{3})+(?:\.\d*)?")
 WITHDRAWN_COST = 999_999_999
-"""Marks a project withdrawn after voting: never funded, passed over also in no-skip."""
+"""The marker cost of a project withdrawn after voting.
+
+It is never funded and is skipped even by ``greedy_no_skip``.
+"""
 
 
 def read(source: bytes) -> RoundFile:
-    """Read a file's bytes. Refused, with the line, when anything the count needs is unreadable."""
+    """Parse a ``.pb`` file. Raises `Refused`, naming the line, if anything the count needs is unreadable."""
     text, notes = _decode(source)
     _require_semicolons(text)
     found = tables(_plain_votes(text, notes))
@@ -56,7 +59,7 @@ def read(source: bytes) -> RoundFile:
 def _top(
     told: Told, form: Form, top: int | None, ballots: tuple[tuple[Ballot, int], ...], line: int
 ) -> int | None:
-    """k of the Borda count: as told, which the points, where there are any, must agree with."""
+    """Return the top Borda score, preferring the declared one. Raises `Refused` if the ballots contradict it."""
     if told.borda_top is None:
         return top
     longest = max((len(ballot.projects) for ballot, _ in ballots), default=0)
@@ -66,7 +69,7 @@ def _top(
 
 
 def _with_empty(ballots: tuple[tuple[Ballot, int], ...], told: Told) -> tuple[tuple[Ballot, int], ...]:
-    """The ballots with those a ``.pb`` has no row for."""
+    """Add the declared number of empty ballots, which have no rows in a ``.pb`` file."""
     if not told.empty:
         return ballots
     found = dict(ballots)
@@ -92,7 +95,7 @@ def _decode(source: bytes) -> tuple[str, list[Note]]:
 
 
 def _plain_votes(text: str, notes: list[Note]) -> str:
-    """The text with the commas of a Chinese keyboard between the projects of a ballot as plain ones."""
+    """Replace full-width Chinese commas in the VOTES section with ASCII commas, adding a warning if there are any."""
     votes = text.rfind("VOTES")
     if votes < 0 or "，" not in text[votes:]:
         return text
@@ -101,14 +104,14 @@ def _plain_votes(text: str, notes: list[Note]) -> str:
 
 
 def _require_semicolons(text: str) -> None:
-    """A spreadsheet saves a file cut at commas."""
+    """Raise `Refused` if the file is comma-separated, as after being saved by a spreadsheet."""
     start = text[:2000].splitlines()[:6]
     cut = any(";" in line for line in start) or not any(line.lower().startswith("key,") for line in start)
     require(cut, problems.COMMAS)
 
 
 def _meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
-    """Keys to values, and to their lines. An unquoted ``;`` in a value is part of it."""
+    """Return META as two dicts: key → value and key → line number. An unquoted ``;`` in a value is part of it."""
     meta: dict[str, str] = {}
     lines: dict[str, int] = {}
     for row in table.rows:
@@ -121,7 +124,10 @@ def _meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
 
 
 def _projects(table: Table, notes: list[Note], beyond: Mapping[str, Number]) -> tuple[Published, ...]:
-    """The projects in file order; ids unique, costs not negative. `beyond`: costs the file tells elsewhere."""
+    """Parse the PROJECTS table in file order. Raises `Refused` for a missing or duplicate id or an invalid cost.
+
+    `beyond` gives the real costs of projects written with the marker cost.
+    """
     for column in ("project_id", "cost"):
         table.require_column(column)
     found: dict[str, Published] = {}
@@ -138,7 +144,10 @@ def _projects(table: Table, notes: list[Note], beyond: Mapping[str, Number]) -> 
 
 
 def _amount(text: str, line: int, column: str, notes: list[Note]) -> Number:
-    """An amount not below zero; a decimal comma is read as a point, and said. Before three digits it may be none."""
+    """Parse a non-negative amount, accepting a decimal comma with a warning.
+
+    Raises `Refused` if the comma could be a thousands separator.
+    """
     require(not _GROUPED.fullmatch(text), problems.WHICH_COMMA, line=line, column=column, value=text)
     if text.count(",") == 1 and "." not in text:
         notes.append(note("decimal_comma", line=line, column=column))
@@ -161,7 +170,7 @@ def _number(text: str, line: int, column: str) -> Number:
 
 
 def differences(file: RoundFile, votes: Mapping[str, int], scores: Mapping[str, Number]) -> list[Note]:
-    """Where a recount differs from the published figures."""
+    """Return a warning for each published vote count or score that differs from the recount."""
     found = []
     for row in file.published:
         key = row.project.id

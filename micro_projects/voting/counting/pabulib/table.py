@@ -1,4 +1,4 @@
-"""The three tables of a ``.pb`` file: sections, headers and rows, each with its line number."""
+"""Split a ``.pb`` file into its three tables, tracking the line number of each row."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ SECTIONS = ("META", "PROJECTS", "VOTES")
 _END = "\x00end"
 _LAST = re.compile(r"^[ \t]*VOTES[ \t]*;*[ \t]*\n", re.MULTILINE)
 _TITLE = re.compile(r"^[^;\w]*(META|PROJECTS|VOTES)[^\w]*$", re.MULTILINE | re.IGNORECASE)
-_LONGEST = 100_000  # what csv reads as one cell
+_LONGEST = 100_000  # Longer lines are left to the csv module, which limits cell size.
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """Trimmed cells and the line they begin on."""
+    """A row's trimmed cells and the line on which it begins."""
 
     line: int
     cells: list[str]
 
 
 class PlainRows(Sequence[Row]):
-    """Rows in which nothing is quoted: lines, split only when somebody looks at one."""
+    """Rows without quoting, stored as raw lines and split on access."""
 
     def __init__(self, numbers: Sequence[int], lines: list[str]) -> None:
         self.numbers, self.lines = numbers, lines
@@ -48,17 +48,17 @@ class PlainRows(Sequence[Row]):
         return Row(self.numbers[at], [cell.strip() for cell in self.lines[at].split(";")])
 
     def column(self, at: int) -> list[str]:
-        """The cells at one place; every row must be as wide."""
+        """Return every row's cell at index `at`; all rows must have one."""
         return [line.split(";", at + 1)[at].strip() for line in self.lines]
 
     def have(self, columns: int) -> bool:
-        """Whether every row is exactly so wide."""
+        """Return whether every row has exactly this many columns."""
         return {line.count(";") for line in self.lines} <= {columns - 1}
 
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """One section. `line` is its title's; `columns`: name in small letters → position."""
+    """One section of the file. `line` is the line of its title; `columns` maps lower-case names to indexes."""
 
     name: str
     line: int
@@ -66,37 +66,42 @@ class Table:
     rows: Sequence[Row]
 
     def column(self, column: str) -> list[str]:
-        """Every row's cell in `column`, which there must be."""
+        """Return every row's cell in `column`, which must exist."""
         at = self.columns[column]
         if isinstance(self.rows, PlainRows):
             return self.rows.column(at)
         return [row.cells[at] for row in self.rows]
 
     def cell(self, row: Row, column: str) -> str:
-        """The cell in `column`, empty when there is no such column."""
+        """Return the row's cell in `column`, or an empty string if the table has no such column."""
         at = self.columns.get(column)
         return "" if at is None else row.cells[at]
 
     def require_column(self, column: str) -> None:
-        """Refused when the header lacks `column`."""
+        """Raise `Refused` if the header lacks `column`."""
         require(
             column in self.columns, problems.NO_COLUMN, line=self.line + 1, section=self.name, column=column
         )
 
 
 def tables(text: str) -> dict[str, Table]:
-    """The sections by name. Refused when one is missing, doubled, without header, or a row does not fit."""
+    """Split a ``.pb`` file's text into tables by section name.
+
+    Raises `Refused` if a section is missing, repeated or has no header, or a row does not match its header.
+    """
     plain = _plain_votes(text)
     if plain is not None:
         try:
             return _tables(text[: plain[0]], plain[1])
         except Refused:
-            pass  # the title was no title, or another row is refused first: read all in the slow way, and say where
+            pass  # Parse again with the full parser, which finds the real sections and the first error.
     return _tables(text, None)
 
 
 def _plain_votes(text: str) -> tuple[int, PlainRows] | None:
-    """Where the last section begins, and its rows; None when it is not the last or something in it is quoted."""
+    """Return the offset and rows of the VOTES section for fast parsing; None if it is not last or needs the csv
+    module.
+    """
     title = _LAST.search(text.replace("\r\n", " \n") if "\r" in text else text)
     if title is None:
         return None
@@ -118,13 +123,13 @@ def _plain_votes(text: str) -> tuple[int, PlainRows] | None:
 
 
 def _has_title(rest: str) -> bool:
-    """Whether another section begins in it."""
+    """Return whether the text contains a section title."""
     loud = rest.upper()
     return any(name in loud for name in SECTIONS) and _TITLE.search(rest) is not None
 
 
 def _tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
-    """The sections of `text`; with `votes`, the rows of the last one, of which it holds only the title."""
+    """Parse `text` into tables. If `votes` is given, `text` ends at the VOTES title and `votes` supplies its rows."""
     parts: dict[str, Sequence[Row]] = {}
     titles: dict[str, int] = {}
     section, last = "", 1
@@ -147,7 +152,7 @@ def _tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
 
 
 def _table(name: str, line: int, rows: Sequence[Row]) -> Table:
-    """Split off the header and make every row as wide as it. META has pairs, and may have no header."""
+    """Build a table from a section's rows, checking their width against the header. META's header is optional."""
     if name == "META":
         if rows and [cell.lower() for cell in rows[0].cells[:2]] == ["key", "value"]:
             rows = rows[1:]
@@ -169,7 +174,7 @@ def _table(name: str, line: int, rows: Sequence[Row]) -> Table:
 
 
 def _rows(text: str) -> Iterator[Row]:
-    """Every row that is not blank. A sentinel row after the text shows whether a quote was left open."""
+    """Yield the non-blank CSV rows. A sentinel row appended to the text detects an unclosed quote."""
     end = "" if text.endswith("\n") else "\n"
     reader = csv.reader(io.StringIO(f"{text}{end}{_END}", newline=""), delimiter=";")
     line = 1

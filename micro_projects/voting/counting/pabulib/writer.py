@@ -1,7 +1,7 @@
-"""A counted round written as a ``.pb`` file that the format's own checker accepts.
+"""Write a counted round as a ``.pb`` file that Pabulib's checker accepts.
 
-Under the greedy kinds the projects stand in rank order with the round's tie rule applied, since the checker counts
-again with ties by the order of the file. What the format's keys cannot say stands in its comment (told_terms.py).
+Under the greedy rules, projects are listed in rank order with ties already broken, because the checker breaks ties
+by file order. Parameters that the format has no keys for go in the comment (told_terms.py).
 """
 
 from __future__ import annotations
@@ -37,12 +37,12 @@ VOTE_TYPES = {"approval": "approval", "ranked": "ordinal", "points": "scoring"}
 OWN_COLUMNS = ("project_id", "cost", "votes", "score", "name", "selected")
 
 Columns = Mapping[str, Mapping[str, str]]
-"""Further PROJECTS columns: column → project id → text."""
+"""Extra PROJECTS columns: column → project id → text."""
 
 
 @dataclass(frozen=True, slots=True)
 class Cast:
-    """A cast-vote record to publish: its random id, its content, ``internet`` or ``paper`` or unknown."""
+    """A cast-vote record to publish: its random id, ballot and voting method (``internet``, ``paper`` or empty)."""
 
     id: str
     ballot: Ballot
@@ -58,13 +58,12 @@ def write(
     columns: Columns | None = None,
     comments: Iterable[str] = (),
 ) -> str:
-    """The file's text (write it as UTF-8).
+    """Return a counted round as the text of a ``.pb`` file, to be saved as UTF-8.
 
-    `about`: META's descriptive keys (description, country, unit, instance, date_begin, date_end and any
-    optional one; ``max_sum_points`` makes points ``cumulative``, without it they are ``scoring``); what follows
-    from the count is added. `unit`: how many of our smallest units make one of the currency (100 for fen).
-    Without `cast`, ballots are numbered. Refused when the format has no way to say it, or the count still needs
-    a lot.
+    `about` holds META's descriptive keys (description, country, unit, instance, dates and optional ones); keys
+    derived from the count are added. With ``max_sum_points``, a points round is ``cumulative``, otherwise
+    ``scoring``. `unit` is the number of minor units per currency unit (100 for fen). Without `cast`, ballots get
+    serial numbers. Raises `Refused` if the format cannot express the round or the count still needs a random draw.
     """
     data = counted.data
     need(not counted.needs_lot, "lot", ", ".join(counted.order))
@@ -86,7 +85,9 @@ def write(
 
 
 def _shown(counted: Count, unit: int, ballots: int) -> Shown:
-    """The figures as the file gives them: in the currency, what can never be funded by its mark, in order."""
+    """Convert the count to the file's figures: currency units, file order, and the marker cost for unfundable
+    projects.
+    """
     budget = Fraction(counted.data.budget, unit)
     by_id = {project.id: project for project in counted.data.projects}
     order = counted.order if counted.rule.name.startswith("greedy") else tuple(by_id)
@@ -105,7 +106,7 @@ def _shown(counted: Count, unit: int, ballots: int) -> Shown:
 
 
 def _told(counted: Count, shown: Shown, empty: int, unit: int) -> Told:
-    """How it was counted, in the currency."""
+    """Return the counting parameters to embed in the file, in currency units."""
     rule, data = counted.rule, counted.data
     step = None if rule.step is None else Fraction(rule.step) / unit
     if step is None and unit != 1:
@@ -118,14 +119,14 @@ def _told(counted: Count, shown: Shown, empty: int, unit: int) -> Told:
 
 
 def _numbered(data: RoundData) -> list[Cast]:
-    """Records numbered in an order that tells nothing about when they were cast."""
+    """Return one record per ballot, numbered in an order unrelated to when they were cast."""
     width = len(str(data.cast))
     every = [ballot for ballot, times in data.ballots for _ in range(times)]
     return [Cast(str(number).zfill(width), ballot) for number, ballot in enumerate(every, start=1)]
 
 
 def _computed(counted: Count, shown: Shown, meta: Mapping[str, str], ballots: int) -> dict[str, str]:
-    """The keys of META that follow from the count."""
+    """Return the META entries derived from the count."""
     data, least = counted.data, counted.allocation.threshold
     found = {"num_projects": str(len(data.projects)), "num_votes": str(ballots)}
     found |= {"budget": decimal(shown.budget), "vote_type": VOTE_TYPES[data.form]}
@@ -151,7 +152,9 @@ METHODS_IN_WORDS = {
 
 
 def _said(counted: Count, empty: int, shown: str) -> list[str]:
-    """What a reader of the file must know and the keys cannot say."""
+    """Return the English comments describing what META cannot express: the rule, empty ballots, groups, overshoot,
+    ties.
+    """
     found = []
     method, _, completed = counted.rule.name.partition("+")
     if method in METHODS_IN_WORDS:
@@ -172,7 +175,7 @@ def _said(counted: Count, empty: int, shown: str) -> list[str]:
 
 
 def _check_lengths(meta: Mapping[str, str], records: list[Cast]) -> None:
-    """Every ballot within the lengths META names, under an id of its own."""
+    """Raise `Refused` unless every record fits META's length limits and has a unique id and a valid voting method."""
     least, most = int(meta.get("min_length", 1)), int(meta.get("max_length", meta["num_projects"]))
     seen = set()
     for record in records:
@@ -183,7 +186,7 @@ def _check_lengths(meta: Mapping[str, str], records: list[Cast]) -> None:
 
 
 def _projects(counted: Count, shown: Shown, columns: Columns) -> list[list[str]]:
-    """The header, then every project in the file's order."""
+    """Return the PROJECTS rows: the header, then each project in file order."""
     for column, texts in columns.items():
         need(column in PROJECT_COLUMNS and column not in OWN_COLUMNS, "column", column)
         full = column in MAY_BE_EMPTY or all(texts.get(project, "").strip() for project in counted.order)
@@ -208,7 +211,7 @@ def _projects(counted: Count, shown: Shown, columns: Columns) -> list[list[str]]
 
 
 def _votes(data: RoundData, records: list[Cast]) -> list[list[str]]:
-    """The header, then every ballot; projects by falling points where there are any."""
+    """Return the VOTES rows: the header, then each ballot, its projects by descending points if it has any."""
     top = data.borda_top if data.form == "ranked" else None
     pointed = data.form == "points" or top is not None
     methods = bool(records) and all(record.method for record in records)

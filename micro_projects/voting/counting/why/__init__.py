@@ -1,1 +1,5 @@
-"""Why it came out so, and what would have changed it."""
+"""Explanations of a count: why each project was or was not funded, and what would have changed that.
+
+Start with `explained.py` (the data) and `explain.py` (the entry point). `could_change.py` decides whether missing
+or surplus ballots could alter the winners. For *start*, *price* and *ρ*, see `counting.equal_shares`.
+"""

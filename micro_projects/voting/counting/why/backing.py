@@ -1,4 +1,4 @@
-"""The electorates of changed rounds, made from that of the round itself without reading its ballots again."""
+"""Build Equal Shares backends for counterfactual rounds without reading the ballots again."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ from micro_projects.voting.counting.why.counterfactuals_money import Rows, Suppo
 
 
 class Backing:
-    """Who supports what. Ballots that support the same are one kind: their voters always have the same money.
+    """An index of who supports what. Ballots with the same support form one *kind*, whose voters have equal
+    balances.
 
-    `standing`: the round with its votes and scores, and as many blank ballots as were cast. It is quick to change,
-    and is counted with the shares from here.
+    `standing` is the scored round with its ballots replaced by as many blank ones. It is cheap to modify, and is
+    counted with a backend from this class.
     """
 
     def __init__(self, standing: ScoredRound, who: Supporters) -> None:
@@ -38,11 +39,14 @@ class Backing:
         self._voters = [int(who.weights[rows].sum()) for rows in supporters]
 
     def shares(self, standing: ScoredRound) -> Shares:
-        """Of the round with these projects, and the same voters."""
+        """Return an Equal Shares backend for the projects of `standing`, with the original voters."""
         return _shares(standing, self._weights, self._backers, self._voters)
 
     def also_chosen(self, project: str, rows: Rows, times: Rows) -> Shares:
-        """When so many voters of these ballots had chosen it too. A kind of which only some had becomes two."""
+        """Return an Equal Shares backend in which `times[i]` voters of ballot `rows[i]` also support `project`.
+
+        A kind of ballot of which only some voters change is split in two.
+        """
         taken = np.zeros_like(self._weights)
         np.add.at(taken, self._kinds[rows], times)
         parted = (taken > 0) & (taken < self._weights)

@@ -1,12 +1,12 @@
-"""Whether missing or surplus ballots could change who is funded: proven no; yes, by a witness; or not excluded. Pure.
+"""Decide whether missing or surplus ballots could change the winners: no, yes (with an example), or unknown. Pure.
 
-`missing` ballots were cast and are not among the counted: each may say anything the form allows, or nothing that
-counts. `surplus` of the counted ones should not be there: they may be any of them, or none. An assignment says what
-was missing and which were surplus; it changes a winner when its recount funds others, or needs a lot.
+`missing` ballots were cast but not counted; each may be any valid ballot, or none. `surplus` counted ballots should
+not be there; they may be any of them, or none. An *assignment* fixes both. It changes the result if its recount has
+other winners or needs a random draw.
 
-Three steps, each sound: the greedy kinds by how far scores can move (`same_winners`); any rule by trying every
-assignment where they are few; else a witness among assignments aimed at one project each. What remains could not be
-excluded, and is treated as if it could.
+Three sound steps are tried: for greedy rules, bounds on how far scores can move (`same_winners`); for any rule,
+every assignment if there are few; otherwise a search among assignments that target one project each. An undecided
+case is treated as able to change the result.
 """
 
 from __future__ import annotations
@@ -28,18 +28,18 @@ from micro_projects.voting.counting.why.score_reach import Allowed, Least, Reach
 GREEDY = ("greedy", "greedy_no_skip", "greedy_threshold")
 THRESHOLD = ("greedy_no_skip", "greedy_threshold")
 MOST_ASSIGNMENTS = 25_000
-"""So many are all tried; of more, only those with an aim."""
+"""Up to this many assignments are tried exhaustively; beyond it, only targeted ones."""
 MOST_RECOUNTS = 3_000
-"""Recounts with an aim before trying is given up."""
+"""Maximum number of targeted recounts."""
 MOST_BALLOTS = 2_000_000
-"""Distinct ballots looked at in all recounts together."""
+"""Maximum number of distinct ballots processed over all recounts."""
 
 
 @dataclass(frozen=True, slots=True)
 class Assignment:
-    """What the missing ballots said and which counted ones were surplus; `winners` of the recount.
+    """One hypothesis: the missing ballots `added`, the surplus ones `removed`, and the recount's `winners`.
 
-    `undecided`: the recount would need a lot, `winners` are one of its outcomes.
+    `undecided`: the recount needs a random draw, so `winners` is one possible outcome.
     """
 
     added: tuple[Ballot, ...]
@@ -50,9 +50,9 @@ class Assignment:
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
-    """`could`: it could change a winner, or that is not excluded (`exact` is False then).
+    """Whether the winners `could` change. `exact` is False if a change merely could not be ruled out.
 
-    `witness`: an assignment whose recount funds others; always there when `could` and `exact`.
+    `witness` is an assignment that changes them; always present if `could` and `exact`.
     """
 
     could: bool
@@ -71,10 +71,10 @@ def could_change(
     least: Least | None = None,
     between: Callable[[], None] = lambda: None,
 ) -> Verdict:
-    """Whether an assignment of up to `missing` and up to `surplus` ballots funds others than the count of `data`.
+    """Decide whether adding up to `missing` ballots and removing up to `surplus` could change the winners.
 
-    `least` gives the threshold for so many ballots; without it the rule's own holds for any number.
-    `between` is called before each recount: there may be thousands.
+    `least` maps a ballot count to the score threshold; by default the rule's own threshold applies. `between` is
+    called before each of the possibly thousands of recounts.
     """
     if missing == surplus == 0:
         return Verdict(False)
@@ -95,7 +95,7 @@ def could_change(
 
 
 def _first(recounts: _Recounts, tried: Iterable[Assignment]) -> Verdict | None:
-    """The first of them that changes a winner, as a verdict."""
+    """Return a verdict for the first assignment that changes the winners or needs a draw; None if none does."""
     for assignment in tried:
         counted = recounts.of(assignment)
         if counted.needs_lot or set(counted.winners) != set(recounts.base.winners):
@@ -105,7 +105,7 @@ def _first(recounts: _Recounts, tried: Iterable[Assignment]) -> Verdict | None:
 
 
 class _Recounts:
-    """The count of the data as they are, and with an assignment."""
+    """The base count of the data, and recounts under assignments."""
 
     def __init__(
         self, data: RoundData, rule: Rule, ties: Ties, least: Least, between: Callable[[], None]
@@ -114,7 +114,7 @@ class _Recounts:
         self.base = self._counted(data)
 
     def of(self, assignment: Assignment) -> Count:
-        """The recount, in full."""
+        """Recount with the assignment's ballots added and removed."""
         self.between()
         ballots = Counter(dict(self.data.ballots))
         ballots.subtract(assignment.removed)
@@ -127,11 +127,11 @@ class _Recounts:
         return count(data, replace(self.rule, min_score=self.least(data.cast)), self.ties)
 
 
-# -- every assignment ------------------------------------------------------------------------------------
+# Exhaustive search
 
 
 def _assignments(reach: Reach) -> int:
-    """How many there are, at least; exact where they are few."""
+    """Return an upper bound on the number of possible assignments of missing and surplus ballots."""
     added = sum(_multisets(_sayings(reach), n) for n in range(reach.missing + 1))
     removed = sum(_multisets(len(reach.data.ballots), n) for n in range(reach.surplus + 1))
     return added * removed
@@ -142,7 +142,7 @@ def _multisets(kinds: int, size: int) -> int:
 
 
 def _sayings(reach: Reach) -> int:
-    """How many different ballots the form allows, at most."""
+    """Return an upper bound on the number of different valid ballots."""
     named, allowed = len(reach.choosable), reach.allowed
     if reach.data.form == "points":
         return comb(named + allowed.points, allowed.points) - 1
@@ -157,7 +157,7 @@ def _most_named(reach: Reach) -> int:
 
 
 def _every(reach: Reach) -> Iterator[Assignment]:
-    """All of them."""
+    """Yield every possible assignment of missing and surplus ballots."""
     sayings = list(_every_saying(reach))
     counted = dict(reach.data.ballots)
     for more, fewer in product(range(reach.missing + 1), range(reach.surplus + 1)):
@@ -194,11 +194,11 @@ def _every_points(codes: list[str], points: int) -> Iterator[Ballot]:
             yield Ballot(tuple(code for code, _ in share), tuple(given for _, given in share))
 
 
-# -- assignments with an aim -----------------------------------------------------------------------------
+# Targeted search
 
 
 def _aimed(reach: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assignment]:
-    """For each project not funded, those that lift it most; for each winner, those that push it down most."""
+    """Yield the assignments that most help each unfunded project, then those that most hurt each winner."""
     aims = unsettled(reach, rule, winners)
     if rule.name not in GREEDY:
         aims = [p for p in reach.choosable if p.id not in winners]
@@ -220,20 +220,20 @@ def _aimed(reach: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assign
 
 
 def _some(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, ...]]:
-    """`missing` ballots that say these by turns; then half as many, and one."""
+    """Yield tuples of ballots that cycle through `ballots`, of length `missing`, then half that, then one."""
     for size in sorted({missing, -(-missing // 2), min(1, missing)}, reverse=True):
         if ballots or not size:
             yield tuple(ballots[n % len(ballots)] for n in range(size))
 
 
 def _only(reach: Reach, project: Project) -> Ballot:
-    """A ballot that gives all it may to one project."""
+    """Return a ballot that gives all its support to one project."""
     points = (reach.allowed.points,) if reach.data.form == "points" else ()
     return Ballot((project.id,), points)
 
 
 def _surplus(reach: Reach, against: list[str], for_: str) -> tuple[Ballot, ...]:
-    """The counted ballots that do most for `against` and least for `for_`, as many as are surplus."""
+    """Pick as surplus the counted ballots that most favour the projects `against` and least favour `for_`."""
     if not reach.surplus:
         return ()
 

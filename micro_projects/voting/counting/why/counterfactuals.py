@@ -1,13 +1,12 @@
-"""With how many more votes, or at which cost, a greedy kind would have funded a project. Exact and tight.
+"""Greedy counterfactuals: the extra votes, or the highest cost, at which a project would have been funded.
 
-A project does not influence those ranked before it. So the run of all others, once, tells for every place
-it could take whether it is funded there; the further back, the less is left. Both answers are then a
-search in that run, and false one step short.
+A project does not affect those ranked before it, so one pass over all the others shows at which positions it would
+be funded; the later the position, the less budget remains. Both answers are searches in that pass. They are exact
+and tight: one step short, the project is not funded.
 
-Nothing else changes: not the other projects, and not the number of ballots. In an approval round the
-additional votes are therefore those of people who voted and did not choose it, so there can be no more of
-them than there are such people, and a least score that was figured from the number of ballots stays what it
-is. Where ballots give points, the answer is in points.
+The other projects and the number of ballots stay unchanged. In an approval round, extra votes therefore come only
+from voters who did not choose the project, and a threshold derived from the ballot count stays the same. Where
+ballots give points, the answer is in points.
 """
 
 from __future__ import annotations
@@ -25,19 +24,19 @@ from micro_projects.voting.counting.ties import Key
 
 @dataclass(frozen=True, slots=True)
 class Others:
-    """The count without one project: the keys of the others, and the purse before each and at the end."""
+    """A greedy pass without one project: the others' sort keys, and the budget state before each and at the end."""
 
     terms: Terms
     keys: list[Key]
     purses: list[BudgetState]
 
     def funds(self, project: Project, place: int, cost: Number) -> bool:
-        """Whether `project` is funded at `cost` when `place` others come before it."""
+        """Return whether `project` would be funded at `cost` if `place` other projects were ranked before it."""
         return self.purses[place].look(self.terms, project.id, cost).funded
 
 
 def not_choosing(data: RoundData) -> dict[str, int]:
-    """How many ballots do not name each project: as many people could also have chosen it."""
+    """Return, for each project, the number of ballots that do not name it: the most extra votes it could get."""
     found = dict.fromkeys((project.id for project in data.projects), data.cast)
     for ballot, times in data.ballots:
         for project in set(ballot.projects):
@@ -46,11 +45,10 @@ def not_choosing(data: RoundData) -> dict[str, int]:
 
 
 class WhatIf:
-    """Asks a greedy run what would have been, all else unchanged.
+    """Counterfactual queries on a greedy pass, all else unchanged.
 
-    `contest` are the projects in rank order, `purses` the money before each and at the end, `least` the least
-    score. `choosing`: a step more is one more voter who chooses the project and gives it a point; without
-    it, a point alone (the two are the same where ballots approve).
+    `contest`: the projects in rank order. `purses`: the budget state before each and at the end. `least`: the score
+    threshold. `choosing`: each extra point is also an extra voter, as is always so for approval ballots.
     """
 
     def __init__(
@@ -73,20 +71,20 @@ class WhatIf:
         self._places = {project.id: place for place, project in enumerate(self._contest)}
 
     def without(self, project: Project) -> Others:
-        """The run of all others. Before `project` it is as it was; behind it, counted anew if needed."""
+        """Return the greedy pass without `project`, recomputing only the part after it, and only if needed."""
         at = self._places.get(project.id)
-        if at is None:  # withdrawn or below the threshold: it had no turn
+        if at is None:  # Withdrawn or below the threshold, so never considered.
             return Others(self._terms, self._keys, self._purses)
         before, after = self._purses[: at + 1], self._purses[at + 2 :]
-        if self._purses[at + 1] is not self._purses[at]:  # its turn changed something
+        if self._purses[at + 1] is not self._purses[at]:  # Its step changed the budget state.
             after = spend(self._purses[at], self._terms, self._contest[at + 1 :])[1][1:]
         return Others(self._terms, self._keys[:at] + self._keys[at + 1 :], before + after)
 
     def more(self, project: Project, others: Others) -> int | None:
-        """The least whole number of additional voters (or points) with which `project` would be funded.
+        """Return the fewest extra voters (or points) with which `project` would be funded.
 
-        None when it is withdrawn or no number would do: it costs more than the whole budget allows, or even
-        if everybody who voted had chosen it, others would come first.
+        None if it is withdrawn, costs more than the whole budget allows, or would lose even with every voter's
+        support.
         """
         places = range(len(others.purses))
         fails = bisect_left(places, True, key=lambda n: not others.funds(project, n, project.cost))
@@ -94,7 +92,7 @@ class WhatIf:
             return None
         score = self.standing.scores[project.id]
         more = 0 if self.least is None else max(0, ceil(self.least - score))
-        if fails < len(places):  # it must come before the last one that leaves enough
+        if fails < len(places):  # It must outrank the first project that leaves too little for it.
             rival = others.keys[fails - 1]
             more = max(more, ceil(-rival[0] - score))
             if self._supposed(project, more) > rival:
@@ -102,22 +100,23 @@ class WhatIf:
         return more if not self._choosing or more <= self._others[project.id] else None
 
     def _supposed(self, project: Project, more: int) -> Key:
-        """Its key with so many more points, and voters where they are what is added."""
+        """Return the project's sort key with `more` extra points, counted as voters too if `choosing` is set."""
         standing = self.standing
         votes = standing.votes[project.id] + (more if self._choosing else 0)
         tie = standing.ties.key(project, project.cost, votes, standing.places[project.id], supposed=True)
         return (-(standing.scores[project.id] + more), *tie)
 
     def highest_cost(self, project: Project, others: Others) -> Number | None:
-        """The highest cost at which `project` would have been funded, in steps of the data's unit.
+        """Return the highest cost at which `project` would have been funded, as a multiple of the data's unit.
 
-        None when it is withdrawn or would not have been funded at any cost above zero.
+        None if it is withdrawn or no positive cost would do.
         """
         if project.withdrawn or (self.least is not None and self.standing.scores[project.id] < self.least):
             return None
         start = others.purses[0]
         low, high = 0, int((start.remaining + start.allowance) // self.step) + 1
-        while high - low > 1:  # a lower cost ranks no later and needs no more: funded at low, not at high
+        # Bisect: a lower cost never ranks later or needs more. Funded at low, not at high.
+        while high - low > 1:
             middle = (low + high) // 2
             cost = middle * self.step
             place = bisect_left(others.keys, self.standing.supposed_key(project, cost=cost))

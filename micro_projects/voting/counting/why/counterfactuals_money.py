@@ -1,8 +1,8 @@
-"""What every voter had before each purchase of a count by equal shares: floats to look with, exact to decide.
+"""Every voter's balance before each Equal Shares purchase: floats for searching, exact fractions for deciding.
 
-What somebody has is what they started with minus every price they paid in full, or nothing once a price took
-all. So exact sums over many voters need no more than how many of them paid which price. The floats tell who is
-clearly above or below an amount; whoever is too near to tell is compared exactly.
+A balance is the per-voter budget minus every price paid in full, or zero once a price took it all. An exact sum
+over many voters therefore needs only how many paid each price. Floats show who is clearly above or below an amount;
+close cases are compared exactly.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ from micro_projects.voting.counting.round_data import Number, RoundData
 
 Rows = NDArray[np.int64]
 NEAR = 1e-9
-"""Relative to what a voter starts with: closer floats are compared exactly. Their error is below 1e-12."""
+"""Floats closer than this, relative to the per-voter budget, are compared exactly. Their error is below 1e-12."""
 
 
 class Supporters:
-    """Who supports what, by distinct ballots (rows). `weights`: how many voters cast each."""
+    """The supporters of each project, as indexes (rows) of distinct ballots. `weights`: the voters per row."""
 
     def __init__(self, data: RoundData) -> None:
         self.weights: Rows = np.array([times for _, times in data.ballots], dtype=np.int64)
@@ -39,14 +39,14 @@ class Supporters:
         self.of: dict[str, Rows] = {p: np.array(rows, dtype=np.int64) for p, rows in supported.items()}
 
     def free(self, project: str) -> NDArray[np.bool_]:
-        """The ballots that do not name it: their voters could also have chosen it."""
+        """Return a mask of the ballots that do not name the project, whose voters could have added it."""
         found = np.ones(len(self.weights), dtype=bool)
         found[self._named[project]] = False
         return found
 
 
 class Money:
-    """What each row has before purchase t (and after the last, t = number of purchases)."""
+    """The balance of each distinct ballot (row) before purchase t; t = number of purchases means after the last."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
         self.who, self.start = who, start
@@ -54,7 +54,7 @@ class Money:
         self.near = NEAR * max(float(start), 1e-300)
         rows, count = len(who.weights), len(purchases)
         self.paid = np.zeros((rows, count), dtype=np.int64)
-        """Whether the row's voters supported (and so paid for) a purchase."""
+        """Whether each row's voters supported, and so paid for, each purchase."""
         self.has = np.empty((count + 1, rows))
         self.gone = np.zeros((count + 1, rows), dtype=bool)
         self.has[0] = float(start)
@@ -76,16 +76,19 @@ class Money:
         return sum((self.prices[r] for r in np.flatnonzero(self.paid[row, :t])), Fraction(0))
 
     def _pattern(self, t: int, row: int) -> bytes:
-        """The same for rows that have the same."""
+        """Return a key for the row's payment history before purchase `t`; rows with equal keys have equal balances."""
         return b"" if self.gone[t, row] else self.paid[row, :t].tobytes() + b"-"
 
     def exact(self, t: int, row: int) -> Fraction:
-        """What each voter of `row` has before purchase `t`."""
+        """Return the exact balance of each voter of `row` before purchase `t`."""
         return Fraction(0) if self.gone[t, row] else self.start - self._prices_paid(t, row)
 
     def pool(self, t: int, rows: Rows, weights: Rows, most: Fraction | None) -> tuple[Fraction, bool]:
-        """Σ min(money, `most`) over these voters before purchase `t`, exactly; and whether anybody has as much
-        as `most` (without it: everything, False)."""
+        """Return Σ min(balance, `most`) over these voters before purchase `t`, exactly, and whether any has at
+        least `most`.
+
+        If `most` is None, returns their total balance and False.
+        """
         has, least = self.has[t, rows], Fraction(0)
         if most is None:
             full = np.zeros(len(rows), dtype=bool)
@@ -99,8 +102,10 @@ class Money:
         return total, bool(full.any())
 
     def price(self, t: int, rows: Rows, weights: Rows, cost: Number) -> Fraction | None:
-        """What each of these voters pays at most when they buy something at `cost` before purchase `t`: the least
-        y with Σ min(money, y) = cost, exactly. None when they have less. Nothing costs nothing."""
+        """Return the exact price per voter for these voters to buy something at `cost` before purchase `t`.
+
+        This is the least y with Σ min(balance, y) = cost; None if they cannot afford it.
+        """
         if not cost:
             return Fraction(0)
         has, target = self.has[t, rows], float(cost)
@@ -112,16 +117,14 @@ class Money:
         order = np.argsort(has)
         has, many = has[order], weights[order]
         rest = np.cumsum(many[::-1])[::-1]
-        reach = np.cumsum(has * many) - has * many + has * rest  # Σ min(money, y) at each amount of money
+        reach = np.cumsum(has * many) - has * many + has * rest  # Σ min(balance, y) with y at each balance.
         at = min(int(np.searchsorted(reach, target)), len(has) - 1)
         guess = Fraction((target - float((has[:at] * many[:at]).sum())) / int(rest[at]))
-        while (
-            True
-        ):  # who has less than the price: told by a price that is nearly right, then by the right one
+        while True:  # Refine the float guess until the set of full payers gives the same exact price.
             full = self._at_least(t, rows, self.has[t, rows], guess)
             if (
                 not full.any()
-            ):  # all they have, and the float lies above it: the price is what the richest have
+            ):  # The guess exceeds every balance, so restart from the richest voter's exact balance.
                 guess = max(map(self._falling(t), rows[self.has[t, rows] >= has[-1] - self.near].tolist()))
                 continue
             below, _ = self.pool(t, rows[~full], weights[~full], None)
@@ -144,7 +147,10 @@ class Money:
         return found
 
     def richest(self, t: int, rows: Rows, voters: int) -> tuple[Rows, Rows]:
-        """`voters` of those of `rows` (by falling float) with the most money: rows and how many of each."""
+        """Pick the `voters` richest voters before purchase `t`; return their rows and how many come from each.
+
+        `rows` must be sorted by descending float balance.
+        """
         weights = self.who.weights[rows]
         reach = np.cumsum(weights)
         at = int(np.searchsorted(reach, voters))

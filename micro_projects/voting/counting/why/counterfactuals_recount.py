@@ -1,14 +1,14 @@
-"""What would have funded a project under equal shares, completion and raised starts included.
+"""Equal Shares counterfactuals that take the greedy completion and Add1 into account.
 
-`mes` and `mes+greedy`: exact and tight for every choice of voters. If the purchases leave a project out, the
-completion decides as a greedy count does, with what is left when it is left out; both want a low cost and many
-votes, so the better answer of the two is the answer.
+`mes` and `mes+greedy`: the answers are exact and tight for every choice of voters. A project that is not bought
+goes to the completion, which decides like a greedy count with the leftover budget. Both stages favour a low cost
+and many votes, so the better of their two answers is the answer.
 
-`mes_add1`, with or without completion: a project that is bought at one start changes at which start the count
-ends, and more money may buy less, so there need be no one value that divides funded from not. The value is looked
-for where the run at the final start says, and then everything is counted again: it is funded at the value and not
-one step short (of voters: the best placed of the run at the final start, one fewer of them). When the first look
-was wrong, the search goes on by counting again until it stands between such a pair. `searched` says so.
+`mes_add1`, with or without completion: buying a project changes the per-voter budget at which Add1 stops, and more
+money may buy less, so there may be no single threshold. A candidate from the run at the final per-voter budget is
+checked by full recounts: the project is funded at the value and not one step short (for voters, one fewer of the
+richest in that run). If the candidate fails, recounts continue until such a pair is found. `Explanation.searched`
+marks these answers.
 """
 
 from __future__ import annotations
@@ -34,23 +34,26 @@ from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhat
 from micro_projects.voting.counting.why.levels import Levels, changed, purchase
 
 SUGGESTIONS = 8
-"""So many guesses, then halves."""
+"""Guided guesses made before falling back to bisection."""
 
 
 @dataclass(frozen=True, slots=True)
 class Run:
-    """The count without one project, at the start that counted."""
+    """An Equal Shares run without one project, at a fixed per-voter budget."""
 
     money: Money
     purchases: SharesWhatIf
     rest: WhatIf | None
-    """Its completion, with the project in it when nobody bought it."""
+    """The run's greedy completion, which includes the project if it was never bought; None without completion."""
 
 
 @dataclass(frozen=True, slots=True)
 class Recount:
-    """Whether the project is funded, and the start that counted. `over`: by how much one start more, at which it
-    would have been bought, costs too much; 0 when it was not bought there."""
+    """The result of a counterfactual recount: whether the project is funded, and the final per-voter budget.
+
+    `over`: by how much the next Add1 step, in which it is bought, exceeds the budget; 0 if that step does not buy
+    it.
+    """
 
     funded: bool
     start: Fraction
@@ -58,7 +61,7 @@ class Recount:
 
 
 class SharesCount:
-    """One count by equal shares, to be asked about."""
+    """Counterfactual runs and recounts of one Equal Shares count."""
 
     def __init__(
         self,
@@ -77,7 +80,10 @@ class SharesCount:
         self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
-        """The run without `project` at the start that counted, or another: the run itself when it was not bought."""
+        """Return the run without `project`, at the final per-voter budget or at `start`.
+
+        The original run is reused if the project was not bought in it.
+        """
         begin = self.trace.start if start is None else start
         if begin == self.trace.start and project.id not in self._bought:
             return self._as_it_was
@@ -103,7 +109,7 @@ class SharesCount:
         return WhatIf(self.standing, completion.terms, completion.contest, completion.purses, choosing=True)
 
     def _completed(self, standing: ScoredRound, purchases: tuple[Purchase, ...]) -> WhatIf:
-        """The completion after these purchases."""
+        """Run the greedy completion that follows these purchases and return it for counterfactual queries."""
         bought = {purchase.project for purchase in purchases}
         terms = Terms(False, standing.rule.groups())
         budget = standing.data.budget
@@ -114,16 +120,19 @@ class SharesCount:
         _, purses = spend(purse, terms, contest)
         return self._what_if(Completion(contest, tuple(purses), terms))
 
-    # -- counting again ------------------------------------------------------------------------------------
+    # Recounts
 
     def at_cost(self, project: Project, cost: Number) -> Recount:
-        """Everything counted again with it at `cost`."""
+        """Recount the round with `project` at `cost`."""
         instead = replace(project, cost=cost)
         standing = changed(self._backing.standing, project, instead)
         return self._again(standing, self._backing.shares(standing), instead)
 
     def with_voters(self, project: Project, run: Run, moment: int, voters: int) -> Recount:
-        """Everything counted again after as many of the best placed at `moment` had also chosen it, with one point."""
+        """Recount the round with `voters` extra supporters of `project`, each giving one point.
+
+        They are the non-supporters with the highest balances before purchase `moment` of `run`.
+        """
         free = run.money.who.free(project.id)
         falling = run.purchases.falling[moment]
         rows, times = run.money.richest(moment, falling[free[falling]], voters)
@@ -138,7 +147,7 @@ class SharesCount:
     def _again(self, standing: ScoredRound, shares: Shares, project: Project, more: int = 0) -> Recount:
         self._between()
         ties = standing.ties
-        if ties.rule == "lot" and project.id not in ties.lot:  # it loses a lot nobody drew
+        if ties.rule == "lot" and project.id not in ties.lot:  # It loses any draw that was not held.
             drawn = sorted(ties.lot, key=lambda name: ties.lot[name])
             names = sorted(
                 p.id for p in standing.data.projects if p.id not in ties.lot and p.id != project.id
@@ -163,7 +172,10 @@ def _over(standing: ScoredRound, beyond: Sequence[int] | None, project: Project)
 
 
 def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple[int | None, Number | None]:
-    """The least number of additional supporters (None when funded or none would do), and the highest cost."""
+    """Return (fewest extra supporters, highest cost) with which `project` would be funded under Equal Shares.
+
+    The first is None if it is already funded; either is None if no value would do.
+    """
     run = asked.without(project)
     highest = _highest(run, project)
     if asked.rising:
@@ -178,7 +190,10 @@ def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple
 
 
 def _surely_funded_at(counted: Count, project: Project) -> Number:
-    """Its cost; one step less while it may owe its place to a lot that nobody drew, which a supposed project loses."""
+    """Return a cost at which a funded project is certainly funded: its own, or one step less if a draw is pending.
+
+    A counterfactual project loses any draw that was not held.
+    """
     ties = counted.standing.ties
     undrawn = ties.rule == "lot" and project.id not in ties.lot
     provisional = undrawn and (counted.needs_lot or not ties.reported)
@@ -186,7 +201,7 @@ def _surely_funded_at(counted: Count, project: Project) -> Number:
 
 
 def _highest(run: Run, project: Project) -> Number | None:
-    """At one start: bought, or left to the completion and funded there."""
+    """Return the highest cost at which the project is bought, or funded by the completion, in this run; else None."""
     bought = run.purchases.highest_cost(project)
     if run.rest is None:
         return bought
@@ -194,17 +209,21 @@ def _highest(run: Run, project: Project) -> Number | None:
 
 
 def _fewest(run: Run, project: Project) -> int | None:
-    """At one start: bought, or left to the completion and funded there."""
+    """Return the fewest extra supporters with which the project is bought, or funded by the completion; else None."""
     bought = run.purchases.more(project)
     after = None if run.rest is None else run.rest.more(project, run.rest.without(project))
     return min((n for n in (bought.voters if bought else None, after) if n is not None), default=None)
 
 
 def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, funded: bool) -> Number | None:
-    """A cost at which a recount funds it and one step above which it does not; None when not at one step."""
+    """Find a cost at which an Add1 recount funds the project and one step more does not; None if there is none.
+
+    `near` is the first guess.
+    """
     step, budget = asked.counted.data.step, asked.counted.data.budget
     own = int(project.cost / step)
-    beyond = int((budget + asked.counted.rule.overshoot * budget) / step) + 1  # that much nobody can pay
+    # More than the budget can ever pay.
+    beyond = int((budget + asked.counted.rule.overshoot * budget) / step) + 1
     low, high = (own, beyond) if funded else (0, min(own, beyond))
 
     def holds(steps: int) -> tuple[bool, Recount]:
@@ -212,7 +231,8 @@ def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, f
         return again.funded, again
 
     def suggest(steps: int, again: Recount) -> int:
-        if not again.funded and again.over:  # so much less, and there is money for the same outcome
+        # Lower the cost by the excess, so that the same outcome is affordable.
+        if not again.funded and again.over:
             return steps - ceil(again.over / step)
         return int((_highest(asked.without(project, again.start), project) or 0) / step)
 
@@ -220,7 +240,9 @@ def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, f
 
 
 def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | None:
-    """A number of additional supporters with which a recount funds it and with one fewer does not."""
+    """Find a number of extra supporters with which an Add1 recount funds the project and one fewer does not; else
+    None.
+    """
     bought, least = run.purchases.more(project), _fewest(run, project)
     moment = bought.moment if bought and bought.voters == least else len(run.money.has) - 1
     everybody = int(asked.who.weights[asked.who.free(project.id)].sum())
@@ -229,7 +251,7 @@ def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | Non
         return not asked.with_voters(project, run, moment, voters).funded
 
     low, high, near = 0, everybody + 1, least or everybody
-    stride = near // 3 + 1  # once bought it ends the count sooner: it mostly takes a third more
+    stride = near // 3 + 1  # Buying it ends Add1 sooner, so it typically needs about a third more.
     while low < near < high:
         if fails(near):
             low, near, stride = near, near + stride, stride * 2
@@ -246,9 +268,10 @@ def _edge(
     low: int,
     high: int,
 ) -> int:
-    """A number at which it `holds` and one further not. It holds at `low`, not at `high`.
+    """Return an n for which `holds(n)` is true and `holds(n + 1)` false, given that it is true at `low` and false
+    at `high`.
 
-    Every recount suggests where to look next; what that does not settle is halved.
+    Starts at `near` and follows `suggest` after each recount, then falls back to bisection.
     """
     for _ in range(SUGGESTIONS):
         if high - low <= 1 or not low <= near < high:
@@ -269,7 +292,9 @@ def _edge(
 
 
 def _halved(holds: Callable[[int], bool], low: int, high: int) -> int:
-    """The same by halves alone."""
+    """Bisect for an n where `holds(n)` is true and `holds(n + 1)` false, given that it is true at `low` and false
+    at `high`.
+    """
     while high - low > 1:
         middle = (low + high) // 2
         low, high = (middle, high) if holds(middle) else (low, middle)

@@ -1,13 +1,14 @@
-"""With how many more supporters, or at which cost, equal shares would have bought a project. Exact and tight.
+"""Counterfactuals for one Equal Shares run: the extra supporters, or the highest cost, at which a project is
+bought.
 
-Until a project is bought, the run is the one without it. So one run without it tells everything: before each of
-its purchases the project needs a lower price of a unit of cost than the purchase had (ρ; among equals the tie
-rule decides), and after the last one just its cost. With F(y) = Σ min(money, y) over its supporters, ρ is not
-above that of the purchase exactly when F(ρ·cost) ≥ cost. F is concave, so a lower cost never hurts, and neither
-do more supporters; the best of them are those with most money at that moment, and the answer is the best moment.
+Until a project is bought, the run equals the run without it, so that one run answers everything. At each *moment*
+(before a purchase) the project needs a lower ρ than that purchase, with ties broken by the tie-breaking rule; after
+the last purchase its supporters need only its cost. With F(y) = Σ min(balance, y) over its supporters, its ρ is at
+most the purchase's exactly when F(ρ·cost) ≥ cost. F is concave, so a lower cost or more supporters never hurt. The
+best extra supporters are the richest at that moment, and the answer is the best over all moments.
 
-Claimed: funded at the value, not funded one step short, whichever voters are taken, all else unchanged; an
-exclusive group ends the moments with the purchase of the one that shuts the project out.
+Answers are exact and tight: bought at the value and not one step short, whichever voters are chosen, all else
+unchanged. The purchase of another project in its exclusive group ends its moments.
 """
 
 from __future__ import annotations
@@ -29,14 +30,14 @@ from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money
 
 @dataclass(frozen=True, slots=True)
 class More:
-    """So many more supporters do, at best those with the most money before purchase `moment`."""
+    """The number of extra supporters needed, taking those with the highest balances before purchase `moment`."""
 
     voters: int
     moment: int
 
 
 class SharesWhatIf:
-    """Asks the run without a project when it would have been bought."""
+    """Counterfactual queries on an Equal Shares run that lacks the project in question."""
 
     def __init__(self, standing: ScoredRound, money: Money, purchases: tuple[Purchase, ...]) -> None:
         self._standing, self._money, self._purchases = standing, money, purchases
@@ -45,10 +46,12 @@ class SharesWhatIf:
         self._projects = {project.id: project for project in standing.data.projects}
         self._rhos = np.array([float(purchase.rho) for purchase in purchases])
 
-    # -- the highest cost ----------------------------------------------------------------------------------
+    # Highest cost
 
     def highest_cost(self, project: Project) -> Number | None:
-        """The highest cost, in steps of the data's unit, at which it would have been bought; None at none."""
+        """Return the highest cost, as a multiple of the data's unit, at which the project would have been bought,
+        or None.
+        """
         rows = self._money.who.of[project.id]
         weights = self._money.who.weights[rows]
         if not len(rows):
@@ -68,10 +71,11 @@ class SharesWhatIf:
         return best * self._step if best else None
 
     def _most_costs(self, project: Project, rows: Rows, weights: Rows) -> NDArray[Any]:
-        """For each moment a float not below the highest cost at which F(ρ·cost) ≥ cost; 0 where there is none.
+        """Return, for each moment, a float upper bound on the highest cost with F(ρ·cost) ≥ cost; 0 if there is
+        none.
 
-        Between two amounts of money, F is a straight line: the last corner at which it still reaches the cost
-        is found, and from there the line is followed until it does not.
+        F is piecewise linear with a corner at each balance: find the last corner that still covers the cost, then
+        follow that segment until it does not.
         """
         last = self._moments(project)
         has = self._money.has[:last, rows]
@@ -81,7 +85,8 @@ class SharesWhatIf:
         rest = many.sum(axis=1, keepdims=True) - np.cumsum(many, axis=1)
         tops = paid[
             :, -1
-        ].copy()  # nobody gives more than all they have; after the last purchase that is enough
+            # Supporters pay at most their total balance; after the last purchase that is the only limit.
+        ].copy()
         rounds = min(last, len(self._rhos))
         rho = self._rhos[:rounds, None]
         with np.errstate(divide="ignore", invalid="ignore"):
@@ -97,15 +102,17 @@ class SharesWhatIf:
         return result
 
     def most_cost(self, project: Project) -> NDArray[Any]:
-        """For each moment a cost above which it would not have been bought."""
+        """Return, for each moment (purchase step), an upper bound on the cost at which the project could be bought."""
         rows = self._money.who.of[project.id]
         return self._most_costs(project, rows, self._money.who.weights[rows]) if len(rows) else np.zeros(1)
 
-    # -- the least number of supporters --------------------------------------------------------------------
+    # Fewest extra supporters
 
     def more(self, project: Project) -> More | None:
-        """The least number of additional supporters, from those who voted and did not name it; None when not
-        even all of them would do."""
+        """Return the fewest extra supporters with which the project would have been bought.
+
+        They come from voters who did not name it. None if even all of them would not do.
+        """
         money, cost = self._money, project.cost
         rows = money.who.of[project.id]
         weights, free = money.who.weights[rows], money.who.free(project.id)
@@ -130,13 +137,15 @@ class SharesWhatIf:
         return More(best, moment) if best <= everybody else None
 
     def least_more(self, project: Project) -> NDArray[Any]:
-        """For each moment a number of additional supporters below which it would not have been bought."""
+        """Return, for each moment (purchase step), a lower bound on the extra supporters needed to buy the project."""
         who = self._money.who
         rows = who.of[project.id]
         return self._fewest(project, rows, who.weights[rows], who.free(project.id))
 
     def _fewest(self, project: Project, rows: Rows, weights: Rows, free: NDArray[np.bool_]) -> NDArray[Any]:
-        """For each moment a number that the least number of additional supporters is not below."""
+        """Return, for each moment, a lower bound on the extra supporters needed from the `free` ballots; inf if too
+        few.
+        """
         money, last, cost = self._money, self._moments(project), float(project.cost)
         most = np.full((last, 1), np.inf)
         most[: len(self._rhos), 0] = self._rhos[:last] * cost
@@ -157,7 +166,7 @@ class SharesWhatIf:
 
     @property
     def falling(self) -> Rows:
-        """The rows by falling money, at every moment."""
+        """For each moment, the ballot rows sorted by descending balance."""
         return self._falling[0]
 
     @cached_property
@@ -165,10 +174,13 @@ class SharesWhatIf:
         order = np.argsort(-self._money.has, axis=1, kind="stable")
         return order, np.take_along_axis(self._money.has, order, axis=1)
 
-    # -- both ----------------------------------------------------------------------------------------------
+    # Shared helpers
 
     def _moments(self, project: Project) -> int:
-        """Before how many purchases it may still be bought; one more when also after the last."""
+        """Return the number of moments at which the project could be bought.
+
+        There is one before each purchase and one after the last, ending when its exclusive group is taken.
+        """
         mine = set(self._groups.get(project.id, ()))
         for t, purchase in enumerate(self._purchases):
             if mine.intersection(self._groups.get(purchase.project, ())):
@@ -176,19 +188,23 @@ class SharesWhatIf:
         return len(self._purchases) + 1
 
     def _most_paid(self, t: int, cost: Number) -> Fraction | None:
-        """What a supporter would pay at most at the price of purchase `t`; after the last one: everything."""
+        """Return the price per supporter for `cost` at purchase `t`'s ρ; None (no limit) after the last purchase."""
         return self._purchases[t].rho * cost if t < len(self._purchases) else None
 
     def _wins(self, t: int, project: Project, cost: Number, more: int, total: Fraction, full: bool) -> bool:
-        """Whether it is bought before purchase `t`, when its supporters give `total` at that price."""
+        """Return whether the project is bought ahead of purchase `t`, if its supporters can pay `total` at that
+        purchase's ρ.
+        """
         if total != cost or t == len(self._purchases):
             return total >= cost
-        if not full:  # all they have is enough, and nobody has as much as that price would take
+        if not full:  # No supporter reaches that price and their balances suffice, so its ρ is lower.
             return True
         return self._comes_first(project, cost, more, self._projects[self._purchases[t].project])
 
     def _comes_first(self, project: Project, cost: Number, more: int, rival: Project) -> bool:
-        """Whether the tie rule puts it before `rival`."""
+        """Return whether the tie-breaking rule puts `project`, at `cost` and with `more` extra votes, before
+        `rival`.
+        """
         standing, ties = self._standing, self._standing.ties
         votes = standing.votes[project.id] + more
         mine = ties.key(project, cost, votes, standing.places[project.id], supposed=True)
@@ -201,7 +217,10 @@ class SharesWhatIf:
 
 
 def _last(holds: Callable[[int], bool], known: int, unlikely: int) -> int:
-    """The last whole number at which `holds`: it does up to there, at `known` or nowhere, hardly at `unlikely`."""
+    """Return the largest integer above `known` that satisfies the monotone `holds`, or `known` if there is none.
+
+    `unlikely` is an estimated upper bound from which the search starts.
+    """
     if not holds(known + 1):
         return known
     low, high, back = known + 1, max(unlikely, known + 2), 1
@@ -217,7 +236,9 @@ def _last(holds: Callable[[int], bool], known: int, unlikely: int) -> int:
 
 
 def _first(fails: Callable[[int], bool], low: int, end: int) -> int:
-    """The first whole number from `low` at which it does not fail: it goes on failing up to there; or `end`."""
+    """Return the smallest integer from `low` for which the monotone `fails` is false, or `end` if there is none
+    below it.
+    """
     if low >= end or not fails(low):
         return min(low, end)
     on = 1

@@ -1,4 +1,4 @@
-"""Why each project was funded or not: one explanation each, plain figures, all of it recomputable."""
+"""Explain why each project was or was not funded, in figures that can be recomputed from the ballots."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ __all__ = ["EXPLAINERS", "Explanation", "explain"]
 
 
 Report = Callable[[int, int], object]
-"""Told how many projects are explained, and of how many."""
+"""A progress callback, called with (projects explained, total)."""
 
 
 @renamed(tell="report")
 def explain(
     counted: Count, report: Report = lambda done, of: None, between: Callable[[], object] = lambda: None
 ) -> dict[str, Explanation]:
-    """The explanation of every project, in rank order. Under equal shares it takes far longer than counting.
+    """Return each project's explanation by id, in rank order. Under Equal Shares this is far slower than counting.
 
-    `between` is called before each recount: with raised starts one project may take minutes.
+    `report` receives progress. `between` is called before each recount; under Add1 one project may take minutes.
     """
     return EXPLAINERS[counted.rule.name](counted, report, between)
 
@@ -34,7 +34,7 @@ def _greedy(counted: Count, *_: object) -> dict[str, Explanation]:
 
 
 def _shares(counted: Count, *told: Any) -> dict[str, Explanation]:
-    """numpy is loaded here, and only when a count by equal shares is explained."""
+    """Explain an Equal Shares count. The import is deferred so that greedy explanations do not load numpy."""
     from micro_projects.voting.counting.why.shares import explain_shares
 
     return explain_shares(counted, *told)
@@ -44,4 +44,4 @@ EXPLAINERS: Mapping[str, Callable[..., dict[str, Explanation]]] = MappingProxyTy
     dict.fromkeys(("greedy", "greedy_no_skip", "greedy_threshold"), _greedy)
     | dict.fromkeys(("mes", "mes+greedy", "mes_add1", "mes_add1+greedy"), _shares)
 )
-"""By the rule's name, as in `rules.RULES`."""
+"""The explanation function for each rule name in `rules.RULES`."""

@@ -1,4 +1,4 @@
-"""What an explanation holds: plain figures, each of which can be worked out again from the ballots."""
+"""The data in an explanation: plain figures, each of which can be recomputed from the ballots."""
 
 from __future__ import annotations
 
@@ -13,20 +13,22 @@ from micro_projects.voting.counting.round_data import Form, Number
 from micro_projects.voting.counting.ties import Tie, TieRule
 
 MoreOf = Literal["voters", "best", "points"]
-"""What `more_votes` counts: people who voted and would also have chosen it, whoever they are; the best placed of
-them (under equal shares: who still had the most money when it mattered); or points from whomever."""
+"""What `more_votes` counts: any voters who did not choose the project, the best placed of them (under Equal Shares,
+those with the highest balances at the decisive moment), or points.
+"""
 
 Course = Literal["bought", "never", "spent", "excluded"]
-"""What became of a project under equal shares: bought by its supporters; they never had enough; they had, but
-spent it on other projects first; or another of its exclusive group was bought."""
+"""A project's result under Equal Shares: bought; never affordable for its supporters; affordable until they spent
+their money on other projects; or excluded by a purchase from its exclusive group.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """What every voter began with under equal shares.
+    """The per-voter budget (`share`) that each of `voters` started with under Equal Shares.
 
-    share        each of `voters` had it; `mes_add1`: `base` raised `raises` times by `step`, and one more raise
-                 would have cost `dearer` (None: nothing more could have been bought)
+    Under Add1 it is `base` raised `raises` times by `step`. One more raise would have cost `dearer` in total (None
+    if nothing more could have been bought).
     """
 
     voters: int
@@ -38,7 +40,7 @@ class Start:
 
 
 def start_of(trace: Trace) -> Start:
-    """The start that counted."""
+    """Return the count's final per-voter budget and, under Add1, how it was reached."""
     share = plain_number(trace.start)
     if trace.step is None:
         return Start(trace.voters, share)
@@ -47,13 +49,13 @@ def start_of(trace: Trace) -> Start:
 
 
 def plain_number(value: Fraction) -> Number:
-    """Whole where it is."""
+    """Return `value` as an int if it is integral, else unchanged."""
     return value.numerator if value.denominator == 1 else value
 
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """So much went to a bought project."""
+    """The amount that a project's supporters paid towards one bought project."""
 
     project: str
     amount: Number
@@ -61,19 +63,19 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Shares:
-    """How a project fared under equal shares, before a greedy completion.
+    """How a project fared under Equal Shares, before any greedy completion.
 
-    Sums that are no whole steps of the data's unit are rounded so that `money` = `left` + Σ `spent` still holds
-    as printed; that it holds exactly was checked before. Effective votes are rounded down to hundredths.
+    Amounts are rounded to the data's unit so that `money` = `left` + Σ `spent` holds as printed; the exact identity
+    is checked first. Effective votes are rounded down to hundredths.
 
-    start        what every voter began with
-    money        what its `supporters` had at the start together; `needed`: as many supporters had its cost then
-    round        in which it was bought, or after which its supporters had too little; from 1, of `rounds`
-    taken        in which round another of its exclusive group was bought
-    price        the most a supporter paid, rounded up; `full` paid that, `part` all they had left
-    effective    its effective votes when bought
-    left, spent  what its supporters had left after `round`, and what they had paid until then, and for what
-    own          its effective votes before purchase 1, 2, …, as long as its supporters had enough
+    `start`: the per-voter budget.
+    `money`: the combined starting budget of its `supporters`; `needed`: how many supporters would cover its cost.
+    `round`: the purchase (from 1, of `rounds`) at which it was bought, or after which it was unaffordable.
+    `taken`: the purchase at which another project of its exclusive group was bought.
+    `price`: the most a supporter paid, rounded up; `full` voters paid that and `part` their whole balance.
+    `effective`: its effective votes when bought.
+    `left`, `spent`: its supporters' balance after `round`, and what they had paid for each project by then.
+    `own`: its effective votes before purchase 1, 2, …, for as long as it was affordable.
     """
 
     course: Course
@@ -95,29 +97,27 @@ class Shares:
 
 @dataclass(frozen=True, slots=True)
 class Explanation:
-    """Why one project is funded or not.
+    """Why one project was or was not funded.
 
-    Amounts are in the data's unit, scores in votes (`form` approval) or points. None: does not apply.
+    Amounts are in the data's unit; scores are votes (approval) or points. None means not applicable.
 
-    rank         place after the tie rule, from 1; None when withdrawn; `ranked` is how many there are
-    tied_with    projects with the same score; `tie_decided`: their order changed who is funded, and
-                 `tie_open`: the lot that must decide it is not drawn
-    ties         the reports of ties that mattered in whose order it comes first, so that each report is
-                 kept once
-    threshold    the least score, and `missed_by` how much was lacking
-    remaining    the money when its turn came; `shortfall` what was lacking, `over_by` what the overshoot
-                 allowance paid
-    above        the funded projects before it, in order
-    blocked_by   no-skip: the project at which the count stopped; excluded_by, group: its exclusive group
-                 and who was funded for it
-    more_votes   the least number (of `more_of`) with which it would have been funded, the number of ballots
-                 unchanged; None when funded, withdrawn, or when not even everybody who voted would do
-    highest_cost the highest cost at which it would have been funded, all else unchanged; None when it
-                 would not have been at any
-    beyond       its cost exceeds the whole budget and what it may be exceeded by
-    searched     both were found by counting again: true at the value and false one step short, but a value
-                 further off may be either (`mes_add1`, where more money may buy less)
-    shares       how it fared under equal shares; None under the greedy kinds
+    `rank`: its position after tie-breaking, from 1, among `ranked` projects; None if withdrawn.
+    `tied_with`: projects with the same score. `tie_decided`: their order affected the winners. `tie_open`: the
+    random draw is still pending.
+    `ties`: the tie reports in which it comes first, so that each report is stored once.
+    `threshold`: the minimum score; `missed_by`: how far it fell short.
+    `remaining`: the budget left when it was considered; `shortfall`: what was lacking; `over_by`: what the
+    overshoot allowance paid.
+    `above`: the funded projects before it, in order.
+    `blocked_by`: the project at which a no-skip count stopped.
+    `group`, `excluded_by`: its exclusive group and the project funded from it.
+    `more_votes`: the fewest extra votes (see `more_of`) that would have funded it, with the ballot count unchanged;
+    None if it is funded or withdrawn, or if all voters would not suffice.
+    `highest_cost`: the highest cost at which it would have been funded, all else unchanged; None if there is none.
+    `beyond`: its cost exceeds the whole budget plus the overshoot allowance.
+    `searched`: both counterfactuals were found by recounting (Add1, where more money may buy less). They hold at
+    the value and fail one step short, but values further off may go either way.
+    `shares`: how it fared under Equal Shares; None under the greedy rules.
     """
 
     project: str
@@ -154,7 +154,7 @@ class Explanation:
 
 
 def as_plain(value: Any, number: Callable[[Number], Any]) -> Any:
-    """As JSON knows it, to every depth: `number` writes exact figures that are not whole, tuples are lists."""
+    """Recursively convert dataclasses to dicts and tuples to lists for JSON; `number` converts each Fraction."""
     if isinstance(value, Fraction):
         return number(value)
     if isinstance(value, tuple):

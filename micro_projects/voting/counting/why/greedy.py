@@ -1,4 +1,4 @@
-"""Why each project was funded or not under a greedy kind."""
+"""Explain why each project was or was not funded under a greedy rule."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ NO_TURN = ("withdrawn", "below_threshold")
 
 
 def explain_greedy(counted: Count) -> dict[str, Explanation]:
-    """Explanations for the greedy kinds."""
+    """Return each project's explanation for a greedy count, by id in rank order, including counterfactuals."""
     allocation = counted.allocation
     assert allocation.terms is not None
     equals: dict[Number, list[str]] = {}
@@ -36,7 +36,8 @@ def explain_greedy(counted: Count) -> dict[str, Explanation]:
         plain = replace(plain, more_votes=more, more_of=more_of, highest_cost=highest)
         if turn.outcome not in NO_TURN:
             tied = tuple(other for other in equals[plain.score] if other != project.id)
-            decided = any(tie.score == plain.score for tie in counted.ties)  # also by a lot among the others
+            # Includes a draw among the other tied projects.
+            decided = any(tie.score == plain.score for tie in counted.ties)
             plain = replace(plain, above=tuple(above), tied_with=tied, tie_decided=decided)
         found[project.id] = plain
         if turn.funded:
@@ -45,7 +46,7 @@ def explain_greedy(counted: Count) -> dict[str, Explanation]:
 
 
 def outset(counted: Count, project: Project, turn: AllocationStep, place: int) -> Explanation:
-    """What every project's explanation has, funded or not, under whatever rule."""
+    """Build the part of a project's explanation that is common to all rules and outcomes."""
     decided = [tie for tie in counted.ties if project.id in tie.order]
     budget = counted.data.budget
     return Explanation(
@@ -70,7 +71,9 @@ def outset(counted: Count, project: Project, turn: AllocationStep, place: int) -
 
 
 def with_turn(plain: Explanation, turn: AllocationStep) -> Explanation:
-    """Add what happened at its turn: the money, what was lacking, who stood in its way."""
+    """Add the details of the project's allocation step: remaining budget, shortfall, and what blocked or excluded
+    it.
+    """
     if turn.outcome == "below_threshold" and plain.threshold is not None:
         return replace(plain, missed_by=plain.threshold - plain.score)
     if turn.outcome == "withdrawn":

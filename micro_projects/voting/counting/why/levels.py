@@ -1,11 +1,12 @@
-"""Counting a changed round again under `mes_add1`, only where the change can matter.
+"""Recount a counterfactual round under Add1 (`mes_add1`), only at the per-voter budgets where the change can
+matter.
 
-Until a project is bought, a round in which it costs something else, or has more supporters, buys what the round
-without it buys. So the levels of that round (starts that buy the same) are gone through once, and of each is kept the
-highest cost at which the project could have been bought there, and the least number of further supporters. A level
-that this shuts out is passed over; in the others the changed round is counted from the first purchase that the project
-may come before, until it is seen that the count does not end there. Where nothing changes for very long, the rest is
-climbed in strides. The result is that of counting every start.
+Until a project is bought, a round in which it has another cost or more supporters buys the same as the round
+without it. So that round's *levels* (ranges of per-voter budgets, or *starts*, with the same purchases) are
+computed once, each with bounds on the cost and the extra supporters at which the project could be bought. Levels
+that the bounds rule out are skipped. In the others, the changed round is run from the first purchase the project
+could precede, until it is clear that Add1 does not stop there. Long stretches without change are crossed in
+strides. The result equals that of running every start.
 """
 
 from __future__ import annotations
@@ -32,17 +33,17 @@ from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money
 from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhatIf
 
 MANY = 96
-"""Starts looked at together."""
+"""The number of per-voter budgets evaluated in one batch."""
 FEW = 16
-"""So many beyond where a count is expected to end."""
+"""The number of extra steps evaluated beyond where Add1 is expected to stop."""
 LONG = 32
-"""Starts of one level at most: the more, the less its bounds shut out."""
+"""Maximum number of steps in one level; longer levels have looser bounds."""
 FAR = 128
-"""Looking at so many starts takes as long as climbing in strides to where one more project is bought."""
+"""Evaluating this many steps takes about as long as striding to the next additional purchase."""
 
 
 class Most(Money):
-    """What each row has at most before each purchase at any start of a level: for bounds, not for sums."""
+    """Upper bounds on each row's balance before each purchase, valid across a level. Not for exact sums."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
         self.who, self.start = who, start
@@ -55,7 +56,10 @@ class Most(Money):
 
 @dataclass(frozen=True, slots=True)
 class Ended:
-    """What the start that counts buys, after how many `raises`; `beyond`: what the next buys, if that is too much."""
+    """Where Add1 stopped: the number of `raises` and the projects bought.
+
+    `beyond`: the next step's over-budget purchases.
+    """
 
     raises: int
     bought: Sequence[int]
@@ -64,29 +68,30 @@ class Ended:
 
 @dataclass(slots=True)
 class Known:
-    """A level: the starts from `first` raises on, which all buy the same in the same order."""
+    """A level: consecutive Add1 steps, from step `first`, that make the same purchases in the same order."""
 
     first: int
     richest: Fraction
-    """The last of them, in the data's amounts."""
+    """The level's highest per-voter budget, in the data's amounts."""
     buys: Sequence[Buys]
     shared: bool = False
-    """Whether it is one of the round itself."""
+    """Whether this is a level of the unchanged round, shared by all projects."""
     reach: dict[tuple[str, bool], float] = field(default_factory=dict)
-    """What it takes to be bought: the highest cost (a float not below it), or (True) the least number of further
-    supporters (not above it)."""
+    """Cached bounds for buying a project here: (id, False) → upper bound on its cost; (id, True) → lower bound on
+    the extra supporters it needs.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class Without:
-    """What the round without the project at `place` buys, by the number of raises."""
+    """The purchases at each Add1 step of the round without the project at index `place`."""
 
     place: int
     buys: Sequence[Buys]
 
 
 class Levels:
-    """The levels of a count by `mes_add1`, found as far as somebody asks. `raises`: where that count ended."""
+    """The levels of an Add1 count, computed lazily. `raises` is the step at which that count stopped."""
 
     def __init__(self, backing: Backing, who: Supporters, winners: Collection[str], raises: int = 0) -> None:
         self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
@@ -99,15 +104,18 @@ class Levels:
         self._ended: dict[str, int] = {}
 
     def count(self, method: Method, project: Project, more: int) -> Ended:
-        """What `method` finds: it counts the round with `project` changed. `more`: by how many supporters."""
+        """Return where Add1 stops for `method`, whose round has `project` changed in cost or by `more` extra
+        supporters.
+        """
         found = self._count(Starts(method), project, more)
         self._ended[project.id] = found.raises
         return found
 
     def _count(self, starts: Starts, project: Project, more: int) -> Ended:
-        """Starts at which it may be bought wait until they are many or the end is likely."""
+        """Walk the levels to find where Add1 stops, batching the steps at which the project may be bought."""
         levels, waiting, last = self._without(project), list[int](), 0
-        likely = self._ended.get(project.id, self._raises) + 1  # it often ends where the last one did
+        # It often stops where this project's previous recount did.
+        likely = self._ended.get(project.id, self._raises) + 1
         without = Without(self._standing.places[project.id], levels.buys)
         for known in levels:
             may, last = self._may_buy(known, project, more), known.first + len(known.buys) - 1
@@ -126,7 +134,7 @@ class Levels:
         return starts.among(waiting, without) or starts.climbed(last)
 
     def _without(self, project: Project) -> Kept:
-        """The levels of the round without it: those of the round itself until it is bought."""
+        """Return the cached levels of the round without `project`; they are the round's own until it is bought."""
         if project.id not in self._others:
             self._others[project.id] = Kept(self._until_bought(project))
         return self._others[project.id]
@@ -135,7 +143,8 @@ class Levels:
         place = self._standing.places[project.id]
         for known in self._all:
             if place in known.buys[0].projects:
-                own = self._standing.data.projects[place]  # at another cost the round may have another unit
+                # Use the original cost: another one may change the round's unit.
+                own = self._standing.data.projects[place]
                 gone = replace(own, withdrawn=True)
                 starts = self._starts(changed(self._standing, project, gone))
                 yield from starts.levels(known.first, self._raises, partial(self._before, place))
@@ -143,7 +152,9 @@ class Levels:
             yield known
 
     def _before(self, place: int, raises: int) -> Buys:
-        """What the round itself buys before this project: the round without it begins with the same."""
+        """Return the unchanged round's purchases before the project at this step; the round without it starts with
+        them too.
+        """
         buys = self._all.at(raises) or Buys()
         return buys.first(buys.projects.index(place)) if place in buys.projects else buys
 
@@ -151,14 +162,21 @@ class Levels:
         return Starts(Method(standing, self._backing.shares(standing), rising=True, completed=False))
 
     def _may_buy(self, known: Known, project: Project, more: int) -> bool:
-        """False when it is bought at no start of the level."""
+        """Return False if the project is certainly not bought at any step of the level, at its cost or with `more`
+        supporters.
+        """
         if (project.id, more > 0) not in known.reach:
             self._reach(known, project, more > 0)
         reach = known.reach[project.id, more > 0]
         return more >= reach if more else float(project.cost) <= reach
 
     def _reach(self, known: Known, project: Project, more: bool) -> None:
-        """Prices as at the poorest start, money as at the richest: it is bought for no more anywhere between."""
+        """Compute and cache the level's bound on the project's cost or, with `more`, on the extra supporters it
+        needs.
+
+        Uses ρ from the level's lowest per-voter budget and balances from its highest, so the bound holds
+        throughout.
+        """
         data, places, poorest, richest = (
             self._standing.data,
             self._standing.places,
@@ -184,7 +202,7 @@ class Levels:
 
 
 class Starts:
-    """The starts of one round: at which of them its count ends."""
+    """Evaluates one round at chosen Add1 steps, to find the step at which its count stops."""
 
     def __init__(self, method: Method) -> None:
         self._shares, self._rank = method.shares, method.ranks()
@@ -192,7 +210,7 @@ class Starts:
         budget = method.standing.data.budget / method.shares.electorate.unit
         self._budget = float(budget), float(budget * (1 + method.standing.rule.overshoot))
         self._known: dict[int, Buys] = {}
-        """What is bought after so many raises."""
+        """The purchases by Add1 step, as far as computed."""
 
     @cached_property
     def _lanes(self) -> Lanes | None:
@@ -202,7 +220,7 @@ class Starts:
         return self._starts[0] + raises * self._starts[1]
 
     def _rounded(self, raises: Sequence[int]) -> list[float]:
-        """These starts, each rounded once."""
+        """Return the per-voter budgets for these Add1 steps as floats, each rounded once."""
         common = lcm(*(amount.denominator for amount in self._starts))
         first, step = (int(amount * common) for amount in self._starts)
         return [(first + n * step) / common for n in raises]
@@ -210,7 +228,10 @@ class Starts:
     def _bought(
         self, raises: Sequence[int], without: Without | None = None, begun: Sequence[Buys] = ()
     ) -> Iterator[Buys]:
-        """After each number of raises. Given the round `without`, only as far as to see where the count ends."""
+        """Yield the purchases at each Add1 step in `raises`, using floats where they suffice.
+
+        With `without`, runs go only as far as needed to find where the count stops.
+        """
         found: Sequence[Buys | None] = [None] * len(raises)
         if raises and self._lanes:
             starts = self._rounded(raises)
@@ -222,23 +243,27 @@ class Starts:
             yield self._known[n]
 
     def _exactly(self, raises: int) -> Buys:
-        """Where floats cannot tell."""
+        """Return the purchases at one Add1 step from an exact run, for cases that floats cannot decide."""
         course = self._run(self._start(raises))
         assert course is not None
         prices = [float(one.price * self._shares.electorate.unit) for one in course.bought]
         return Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
 
     def _found(self, raises: int, without: Without) -> Buys:
-        """Of a start that was counted; or that was passed over, and buys as the round `without` the project."""
+        """Return the purchases computed for this Add1 step or, if it was skipped, those of the round `without` the
+        project.
+        """
         return self._known.get(raises) or without.buys[raises]
 
     def at(self, raises: int, without: Without) -> Sequence[int]:
-        """All that a start buys at which the count has not ended before."""
+        """Return all projects bought at an Add1 step that the count has reached, completing a partial run if
+        needed.
+        """
         found = self._found(raises, without)
         return (found if found.whole else self._exactly(raises)).projects
 
     def among(self, raises: Sequence[int], without: Without) -> Ended | None:
-        """The count, when it ends at one of these starts and at none before."""
+        """Return the result if Add1 stops at one of these steps, else None. It must not have stopped earlier."""
         for n, bought in zip(raises, self._bought(raises, without), strict=True):
             if n and not self.within(bought.projects):
                 return Ended(n - 1, self.at(n - 1, without), bought.projects)
@@ -249,9 +274,9 @@ class Starts:
     def levels(
         self, since: int, likely: int, begun: Callable[[int], Buys] = lambda raises: Buys()
     ) -> Iterator[Known]:
-        """From one start upwards, until nothing is left that more money could buy. Beyond `likely` few ask.
+        """Yield the levels from Add1 step `since` until more money could buy nothing more.
 
-        `begun`: what a start is known to buy first.
+        `likely` is the step beyond which few levels are needed. `begun` gives a step's known first purchases.
         """
         while True:
             raises = range(since, since + min(MANY, abs(likely - since) + FEW))
@@ -264,10 +289,11 @@ class Starts:
                     since += len(level)
 
     def leap(self, raises: int, without: Without) -> int | None:
-        """Far more raises, up to which every start is proved to buy the same as this one.
+        """Return a much later Add1 step up to which the purchases provably stay the same, or None if none is far
+        enough.
 
-        Nothing is bought before its supporters start with its cost. Where nearly everything fits, and what is left
-        has hardly a supporter, that is thousands of raises away.
+        A project cannot be bought until its supporters' starting budgets cover its cost. If only projects with very
+        few supporters remain, that is thousands of steps away.
         """
         electorate, votes, (first, step) = self._shares.electorate, self._shares.votes, self._starts
         bought, groups = set(self._found(raises, without).projects), electorate.groups
