@@ -1,6 +1,7 @@
-"""Every setting, typed, read once from the environment and checked at start.
+"""Application settings, read once from the environment and validated at startup.
 
-Each is named MICRO_PROJECTS_<NAME>. A wrong value stops the start with one line that names it; a wrong name is told.
+Each variable is named MICRO_PROJECTS_<NAME>. An invalid value stops startup with a one-line message; an unknown
+name is logged as a warning.
 """
 
 from __future__ import annotations
@@ -25,87 +26,98 @@ LOCALES = ("zh", "en")
 
 
 class WrongSetting(Exception):  # noqa: N818 - read by a person at start
-    """One line: which setting, what is wrong with it."""
+    """A setting is invalid; the one-line message names it and explains the problem."""
 
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """What the application is told from outside. Field names are the environment's, in lower case."""
+    """The application's configuration. Each field is named after its environment variable, in lower case."""
 
     home: Path
-    """HOME: the data folder (default ``var/``): database, files, keys. No ``?`` or ``%XX`` in a new one's path."""
+    """HOME: data directory for the database, files and keys (default ``var/``).
+
+    The path of a new one must not contain ``?`` or ``%XX``.
+    """
     database_url: str
-    """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default a SQLite file in HOME). Name a file by its
-    whole path, ``sqlite:////srv/…``: another lies in Flask's instance folder, by the checkout or in the environment."""
+    """DATABASE_URL: ``sqlite:///…`` or ``postgresql+psycopg://…`` (default: a SQLite file in HOME).
+
+    Use an absolute path, ``sqlite:////srv/…``; a relative one is resolved in Flask's instance folder.
+    """
     secret_key: str
-    """SECRET_KEY: signs sessions and forms; made and kept in HOME in development, required in production."""
+    """SECRET_KEY: signs sessions and forms. Required in production; otherwise generated and stored in HOME."""
     base_url: str
-    """BASE_URL: how people reach this server, https in production; its host is the log's origin and the only accepted
-    host. No path: pages lie at the root. A Chinese domain name is given as it is read."""
+    """BASE_URL: public URL of the server, without a path; https in production.
+
+    Its host is the public log's origin and the only accepted host. A Chinese domain name may be given in Unicode.
+    """
     clock: str
-    """CLOCK: a demo clock, see kernel.clock; refused in production."""
+    """CLOCK: a simulated clock for demos (see kernel.clock); not allowed in production."""
     storage_url: str
-    """STORAGE_URL: where photos and documents lie: a folder (default ``HOME/files``), or ``s3://BUCKET/PREFIX`` in
-    S3-compatible storage; that needs its endpoint, key and secret."""
+    """STORAGE_URL: where photos and documents are stored: a directory (default ``HOME/files``), or
+    ``s3://BUCKET/PREFIX``, which also needs the storage endpoint, key and secret.
+    """
     demo: bool
-    """DEMO: ``1`` fills an empty database with the fictional community; refused in production."""
+    """DEMO: ``1`` seeds an empty database with the fictional community; not allowed in production."""
     demo_password: str
-    """DEMO_PASSWORD: of every demo account."""
+    """DEMO_PASSWORD: password of every demo account."""
     locale: str
-    """LOCALE: language of somebody who has not chosen (``zh`` or ``en``)."""
+    """LOCALE: default interface language (``zh`` or ``en``)."""
     trusted_proxies: int
-    """TRUSTED_PROXIES: how many proxies in front add X-Forwarded headers (default 1 in production, else 0)."""
+    """TRUSTED_PROXIES: number of reverse proxies that add X-Forwarded headers (default 1 in production, else 0)."""
     production: bool
-    """PRODUCTION: ``1`` where real people use it."""
+    """PRODUCTION: ``1`` on a live installation."""
     two_step: bool
-    """TWO_STEP: ``1`` lets offices act only after signing in with a code too (default: in production)."""
+    """TWO_STEP: ``1`` requires two-step verification (2FA, TOTP) before staff roles apply (default: on in
+    production).
+    """
     oidc_issuer: str = ""
-    """OIDC_ISSUER: address of the city-wide identity (OpenID Connect) that people may sign in with."""
+    """OIDC_ISSUER: URL of the OpenID Connect provider for single sign-on."""
     oidc_client_id: str = ""
-    """OIDC_CLIENT_ID: what this server is called there."""
+    """OIDC_CLIENT_ID: this server's client ID at the provider."""
     oidc_client_secret: str = ""
-    """OIDC_CLIENT_SECRET: its password there."""
+    """OIDC_CLIENT_SECRET: this server's client secret at the provider."""
     oidc_claim: str = "national_id"
-    """OIDC_CLAIM: which claim holds the identity number (default ``national_id``)."""
+    """OIDC_CLAIM: the claim that holds the national ID number (default ``national_id``)."""
     oidc_scope: str = "openid profile"
-    """OIDC_SCOPE: what is asked for (default ``openid profile``)."""
+    """OIDC_SCOPE: scopes to request (default ``openid profile``)."""
     smtp_url: str = ""
-    """SMTP_URL: the mail server that messages go out by: ``smtp://USER:PASSWORD@HOST:587``, or ``smtps://``."""
+    """SMTP_URL: outgoing mail server: ``smtp://USER:PASSWORD@HOST:587``, or ``smtps://``."""
     mail_from: str = ""
-    """MAIL_FROM: whom that mail is from; needed with SMTP_URL."""
+    """MAIL_FROM: sender address; required with SMTP_URL."""
     sms_url: str = ""
     """SMS_URL: gateway that accepts ``{"id": …, "phone": …, "text": …}`` as JSON (docs/admin/notifications.md)."""
     sms_token: str = ""
-    """SMS_TOKEN: sent there as ``Authorization: Bearer …``."""
+    """SMS_TOKEN: sent to the SMS gateway as ``Authorization: Bearer …``."""
     wecom_corp: str = ""
-    """WECOM_CORP: the organisation's number in WeCom (企业微信)."""
+    """WECOM_CORP: the organisation's corp ID in WeCom (企业微信)."""
     wecom_agent: str = ""
-    """WECOM_AGENT: the application's number there; needed with WECOM_CORP, like the next."""
+    """WECOM_AGENT: the WeCom application's agent ID; required with WECOM_CORP."""
     wecom_secret: str = ""
-    """WECOM_SECRET: the application's secret there."""
+    """WECOM_SECRET: the WeCom application's secret; required with WECOM_CORP."""
     wecom_robots: str = ""
-    """WECOM_ROBOTS: communities whose WeCom group is told what everybody is told: ``FT-LH=KEY FT-HL=KEY``."""
+    """WECOM_ROBOTS: webhook key of each community's WeCom group, for announcements: ``FT-LH=KEY FT-HL=KEY``."""
     wecom_url: str = "https://qyapi.weixin.qq.com"
-    """WECOM_URL: where WeCom is reached (default ``https://qyapi.weixin.qq.com``)."""
+    """WECOM_URL: base URL of the WeCom API (default ``https://qyapi.weixin.qq.com``)."""
     port: int = 8000
-    """PORT (without prefix too): where `serve` listens on 127.0.0.1 (default 8000)."""
+    """PORT (also read without the prefix): port that `serve` listens on at 127.0.0.1 (default 8000)."""
     workers: int = 2
-    """WORKERS: how many web processes `serve` starts (default 2)."""
+    """WORKERS: number of web worker processes that `serve` starts (default 2)."""
     signer: bool = True
-    """SIGNER: ``0`` leaves signing the log to ``micro-projects signer``, under an account of its own (default 1)."""
+    """SIGNER: ``0`` leaves signing the log to ``micro-projects signer``, run under a separate account (default 1)."""
     shared: str = ""
-    """SHARED: a folder that all machines of the district mount, for what they need in common: keys, what is withheld,
-    files that wait for a confirmation (default HOME)."""
+    """SHARED: directory mounted by all servers of the district, for keys, redacted content and uploads awaiting
+    confirmation (default HOME).
+    """
     storage_endpoint: str = ""
-    """STORAGE_ENDPOINT: where that storage is reached: ``https://HOST:PORT``."""
+    """STORAGE_ENDPOINT: URL of the S3-compatible storage: ``https://HOST:PORT``."""
     storage_key: str = ""
-    """STORAGE_KEY: the access key there. No other is ever looked for."""
+    """STORAGE_KEY: S3 access key. No other source of credentials is consulted."""
     storage_secret: str = ""
-    """STORAGE_SECRET: what belongs to it."""
+    """STORAGE_SECRET: S3 secret key."""
     storage_region: str = "us-east-1"
-    """STORAGE_REGION: what the storage calls its region (default ``us-east-1``)."""
+    """STORAGE_REGION: S3 region name (default ``us-east-1``)."""
     listen: str = ""
-    """LISTEN: an address of this machine where `serve` listens too, for nginx on another one; ``0.0.0.0``: all."""
+    """LISTEN: an additional local IP address for `serve`, when nginx runs on another host; ``0.0.0.0`` means all."""
     smtp_allow_plaintext: bool = False
     """SMTP_ALLOW_PLAINTEXT: ``1`` sends the SMTP password unencrypted to a server without STARTTLS (default 0)."""
     bank_review_above: int = 500
@@ -113,7 +125,7 @@ class Settings:
     and are flagged for the auditor, when one of them or a place's total for the month is above this amount."""
 
     def clock_now(self) -> Clock:
-        """The clock to read; a demo that was loaded lives in a time of its own, which a file in HOME keeps."""
+        """Return the time source: the one set by CLOCK, or the demo's simulated clock, which is persisted in HOME."""
         kept = self.home / "demo_clock"
         if self.clock or self.production or not (self.demo or kept.exists()):
             return clock_from(self.clock)
@@ -121,7 +133,7 @@ class Settings:
 
     @property
     def channels(self) -> frozenset[str]:
-        """By what messages leave here."""
+        """Return the names of the configured delivery channels (``mail``, ``sms``, ``wecom``, ``robot``)."""
         named = {
             "mail": self.smtp_url,
             "sms": self.sms_url,
@@ -132,22 +144,28 @@ class Settings:
 
     @property
     def robots(self) -> dict[str, str]:
-        """By community: the key of its group's robot."""
+        """Return the WeCom group webhook keys by community code."""
         return {place: key for place, _, key in (one.partition("=") for one in self.wecom_robots.split())}
 
     @property
     def common(self) -> Path:
-        """What all machines share, or HOME. OSError while its keys are away: none may be taken for lost then."""
+        """Return the SHARED directory, or HOME if none is set.
+
+        Raises `OSError` while the shared keys are unavailable, so that they are not mistaken for lost.
+        """
         return shared_folder.mounted(self.shared, self.home) if self.shared else self.home
 
     @property
     def keys(self) -> Path:
-        """The folder of private keys: outside the database and its back-ups."""
+        """Return the directory of private keys, which is outside the database and its backups."""
         return self.common / "keys"
 
 
 def from_environment(env: Mapping[str, str] | None = None) -> Settings:
-    """Read and check every setting; `WrongSetting` names the first that is wrong."""
+    """Read and validate all settings from `env` (default `os.environ`).
+
+    Raises `WrongSetting` for the first invalid one.
+    """
     read = _Reader(os.environ if env is None else env)
     for said in misspelt(read.env):
         logging.getLogger(__name__).warning(said)
@@ -197,7 +215,10 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
 
 
 def misspelt(env: Mapping[str, str]) -> Iterator[str]:
-    """A line for each name that looks like a setting's and is none. Never its value: that may be a secret."""
+    """Yield a warning for each variable that looks like a setting but is unknown.
+
+    Values are omitted: they may be secret.
+    """
     known = [field.name.upper() for field in fields(Settings)]
     for name in sorted(env.keys() - {PREFIX + one for one in known}):
         if ours := re.match("MICRO[-_]?PROJECTS?_(.*)", name.upper()):
@@ -211,7 +232,10 @@ def _in_home(home: Path) -> str:
 
 
 def _home_rule(s: Settings) -> tuple[bool, str, str]:
-    """A database that lies elsewhere already goes on being used."""
+    """Return the rule (passed, setting, message) that HOME must not misplace the default SQLite file.
+
+    A database that already exists at the misplaced path is accepted.
+    """
     file = Path(unquote(s.database_url.removeprefix("sqlite:///").partition("?")[0]))
     why = "has a ? or a %XX in it, which would put the database elsewhere; rename it, or give DATABASE_URL"
     return s.database_url != _in_home(s.home) or file.parent == s.home or file.is_file(), "HOME", why

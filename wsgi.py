@@ -1,4 +1,4 @@
-"""What a WSGI server serves; under ``flask --app wsgi`` the same commands as ``micro-projects``."""
+"""The WSGI entry point. ``flask --app wsgi`` also offers the ``micro-projects`` commands."""
 
 from micro_projects.app import create_app
 from micro_projects.cli.main import attach, set_library_defaults

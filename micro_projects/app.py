@@ -1,4 +1,4 @@
-"""create_app(): the one place where the application is put together."""
+"""The Flask application factory."""
 
 from __future__ import annotations
 
@@ -44,19 +44,19 @@ from micro_projects.web.transactions import measure_clock_jump
 
 TOP = top()
 MAX_REQUEST = 33 * 1024 * 1024
-"""With a file: a roll of 200,000 people."""
+"""Maximum size of a request with an upload, in bytes; fits a roll of 200,000 people."""
 MAX_TEXT = 13 * 1024 * 1024
-"""Without one."""
+"""Maximum size of a request without an upload, in bytes."""
 TICK_MARK = "last_tick"
-"""A file in HOME that the clockwork touches after every tick."""
+"""File in HOME that the scheduler touches after every pass."""
 STALE_SECONDS = 60
 CLOCK_MARK = "clock"
-"""A file in HOME: the machine's clock beside one that only counts."""
+"""File in HOME that pairs the wall clock with a monotonic one, to detect clock jumps."""
 _FRAME = "micro_projects.frame"
 
 
 def create_app(settings: Settings | None = None, clock: Clock | None = None) -> Flask:
-    """The application, for these settings and this clock (default: from the environment)."""
+    """Create the Flask application. `settings` and `clock` default to those configured in the environment."""
     settings = settings or from_environment()
     app = Application(
         "micro_projects", root_path=str(TOP), template_folder="templates", static_folder="static"
@@ -81,8 +81,9 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     if settings.shared:
         shared_folder.note_seen(settings.shared, settings.home)
     if isinstance(clock, SystemClock) and not (settings.clock or settings.demo):
-        app.extensions["steady"] = Steady(settings.home / CLOCK_MARK)  # others are moved on purpose
-    if proxies := settings.trusted_proxies:  # the scheme: the nearest one's, unless each added its own
+        app.extensions["steady"] = Steady(settings.home / CLOCK_MARK)  # simulated clocks jump on purpose
+    # take the scheme from the nearest proxy, unless each proxy added its own
+    if proxies := settings.trusted_proxies:
         each = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=proxies)
         app.wsgi_app = ProxyFix(each, x_for=0, x_proto=1)  # type: ignore[method-assign]
     app.url_map.converters.update(converters.CONVERTERS)
@@ -117,7 +118,10 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
 
 
 def _database(app: Flask) -> None:
-    """Nothing is connected yet. What the library says of a wrong address may hold its password."""
+    """Set up the engine without connecting.
+
+    Raises `WrongSetting` for a malformed URL, hiding SQLAlchemy's message because it may contain the password.
+    """
     try:
         db.init_app(app)
     except (ArgumentError, TypeError, ValueError):
@@ -132,16 +136,17 @@ def _database(app: Flask) -> None:
 
 
 def _engine_options(url: str) -> dict[str, Any]:
-    """Errors are logged whole: without the values, among which are ballots' contents and people's words.
+    """Return the SQLAlchemy engine options for a database URL.
 
-    The application has more than a thousand statements, of some 50 kB compiled: all are kept, not the usual 500.
-    Each connection to SQLite keeps few of them prepared (docs/decisions/worker-memory.md).
+    Parameters are hidden from logged errors because they include ballots and user text. The query cache is larger
+    than the default of 500 because the application has over a thousand statements. SQLite's per-connection
+    statement cache is small to save memory.
     """
     every = {"hide_parameters": True, "query_cache_size": 2000}
     if url.startswith("sqlite"):
         return {
             **every,
-            "pool_size": 6,  # one for each thread: a new one reads all tables first
+            "pool_size": 6,  # one per thread; a new connection must first read the schema
             "pool_use_lifo": True,
             "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 128},
         }
@@ -162,7 +167,7 @@ def _sign_in(app: Flask) -> None:
 
 
 def _unready(app: Flask) -> str:
-    """Why people cannot be served; empty when they can. A database that is away raises."""
+    """Return why the server is not ready for traffic, or "" if it is. Raises if the database is unreachable."""
     if measure_clock_jump(app) is not None:
         return "the machine's clock has leapt; see micro-projects clock"
     if signing_failed(app.extensions["clock"].now()):
@@ -174,7 +179,7 @@ def _unready(app: Flask) -> str:
 
 
 def _context() -> dict[str, Any]:
-    """The same for a page and its parts, unless somebody signs in between them, or one is printed in Chinese."""
+    """Return the template context, cached per request until the language or the signed-in user changes."""
     whose = (locale.language(), get_actor_or_none())
     kept: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
     if kept is None or kept[0] != whose:
@@ -197,7 +202,7 @@ def _frame() -> dict[str, Any]:
 
 
 def static_url(path: str) -> str:
-    """A static file's address with a part of its hash, cacheable for ever."""
+    """Return a static file's URL with a content fingerprint, so that browsers can cache it indefinitely."""
     if current_app.debug:  # the file may have been edited
         _fingerprint.cache_clear()
     return current_app.url_for("static", filename=path, v=_fingerprint(path))

@@ -1,4 +1,6 @@
-"""Where config.py, templates/, static/ and migrations/ are: beside the package, or inside it once it is installed."""
+"""Locate config.py, templates/, static/ and migrations/: beside the package in a checkout, inside it when
+installed.
+"""
 
 from __future__ import annotations
 
@@ -7,15 +9,15 @@ from pathlib import Path
 
 _PACKAGE = Path(__file__).parent
 _INSTALLED = _PACKAGE / "_installed"
-"""Made by the wheel only (pyproject.toml, force-include)."""
+"""Exists only in the wheel (see force-include in pyproject.toml)."""
 
 
 def is_installed() -> bool:
-    """Whether the program runs from a wheel, not from a checkout."""
+    """Return whether the application runs from an installed wheel rather than a checkout."""
     return _INSTALLED.is_dir()
 
 
 @cache
 def top() -> Path:
-    """The folder they are in."""
+    """Return the directory that contains config.py, templates/, static/ and migrations/."""
     return _INSTALLED if is_installed() else _PACKAGE.parent

@@ -1,4 +1,7 @@
-"""The list of packages, in the order data flows: a package may import what stands before it."""
+"""The feature packages in dependency order, and discovery of their models, views and hooks.
+
+A package may import only those listed before it.
+"""
 
 from __future__ import annotations
 
@@ -44,31 +47,31 @@ PACKAGES = {
     "founding": "founding",
     "front": "front",
 }
-"""Lowest first: a package's name, as addresses and disclosures say it, and where its package is."""
+"""Maps each package's short name, used in endpoints and disclosures, to its import path; lowest layer first."""
 
 
 def package_of(module: str) -> str:
-    """The package a module belongs to: the one with the longest package around it."""
+    """Return the short name of the innermost registered package that contains the dotted path `module`."""
     inside = module.removeprefix("micro_projects.") + "."
     return max((at, package) for package, at in PACKAGES.items() if inside.startswith(f"{at}."))[1]
 
 
-@cache  # the clock asks at every tick, and looking for what is not there takes longest
+@cache  # the scheduler calls this on every pass, and failed module lookups are slow
 def modules(name: str) -> tuple[ModuleType, ...]:
-    """The module `name` of every package that has one, lowest package first."""
+    """Import and return the submodule `name` of every package that has one, lowest layer first."""
     every = (f"micro_projects.{package}.{name}" for package in PACKAGES.values())
     return tuple(import_module(full) for full in every if find_spec(full))
 
 
 def blueprints() -> Iterator[Blueprint]:
-    """Every package's blueprint, lowest first, with its pages: each ``views.py`` and ``…_views.py``, however deep."""
+    """Import every ``*views.py`` to register its routes, then yield each package's blueprint, lowest layer first."""
     _import_all("*views.py")
     for module in modules("blueprint"):
         yield module.bp
 
 
 def load_models() -> None:
-    """Import every table, so that the metadata is whole: each ``*models.py``, however deep."""
+    """Import every ``*models.py``, so that SQLAlchemy's metadata is complete."""
     _import_all("*models.py")
 
 

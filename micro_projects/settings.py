@@ -1,4 +1,4 @@
-"""The settings: config.py of the checkout, or the copy inside an installed package."""
+"""Re-export the settings from config.py, or from its copy inside an installed package."""
 
 from __future__ import annotations
 

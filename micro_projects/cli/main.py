@@ -1,4 +1,4 @@
-"""The command line: ``micro-projects …``. Exit 0 done, 1 refused or findings, 2 wrong usage or unreadable input."""
+"""The ``micro-projects`` commands. Exit codes: 0 success, 1 refused or findings, 2 bad usage or unreadable input."""
 
 from __future__ import annotations
 
@@ -23,31 +23,32 @@ from micro_projects.settings import WrongSetting, from_environment
 
 
 class Stopped(click.ClickException):
-    """One line that says what stopped the start; exit 2."""
+    """A startup or configuration error (exit code 2)."""
 
     exit_code = 2
 
 
 class NotDone(click.ClickException):
-    """One line that says why something was refused, and what to do next; exit 1."""
+    """A refused command, with the reason and the next step (exit code 1)."""
 
     exit_code = 1
 
 
 class Unreadable(NotDone):
-    """The same for what cannot be read; exit 2."""
+    """Unreadable input (exit code 2)."""
 
     exit_code = 2
 
 
 @contextmanager
 def _loading() -> Iterator[None]:
-    """What is loaded stays: looking through it for garbage would take a tenth of every start."""
+    """Pause garbage collection during imports, then freeze the imported objects; saves a tenth of startup time."""
     modules = len(sys.modules)
     gc.disable()
     try:
         yield
-        if len(sys.modules) > modules:  # a program that runs command after command keeps nothing of each
+        # freeze only after new imports, or repeated in-process commands would leak
+        if len(sys.modules) > modules:
             gc.freeze()
     finally:
         gc.enable()
@@ -55,7 +56,11 @@ def _loading() -> Iterator[None]:
 
 @contextmanager
 def application() -> Iterator[Flask]:
-    """The application in its context, for a command. A wrong setting is one line and exit 2, a refusal exit 1."""
+    """Create the application and yield it inside its context, for a CLI command.
+
+    Turns an invalid setting (exit 2), a `Refused` (exit 1, or 2 for status 422) and a storage failure (exit 1) into
+    one-line click errors.
+    """
     try:
         with _loading():
             from micro_projects.app import create_app
@@ -63,7 +68,8 @@ def application() -> Iterator[Flask]:
             from micro_projects.web.errors import cause, format_refusal
 
             app = create_app(from_environment())
-    except (WrongSetting, OSError) as wrong:  # a data folder or key that this account may not read is one too
+    # OSError: an unreadable data directory or key is a configuration error too
+    except (WrongSetting, OSError) as wrong:
         raise Stopped(re.sub(r"^\[Errno \d+\] ", "", str(wrong))) from wrong
     with app.app_context():
         try:
@@ -82,12 +88,12 @@ def application() -> Iterator[Flask]:
 @click.group(context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, prog_name="micro-projects", message="%(prog)s %(version)s")
 def cli() -> None:
-    """民生微实事 · participatory micro-projects."""
+    """民生微实事 · participatory budgeting for neighbourhoods."""
 
 
 @cli.command()
 def init() -> None:
-    """Make the database, or migrate it to the newest schema."""
+    """Create the database, or migrate it to the latest schema."""
     from micro_projects.founding.queries import is_founded
     from micro_projects.ops import startup
 
@@ -102,7 +108,7 @@ def init() -> None:
 
 @cli.command()
 def demo() -> None:
-    """Fill an empty database with the fictional community."""
+    """Seed an empty database with the fictional demo community."""
     with application() as app:
         if app.extensions["settings"].production:
             raise Stopped("the demo is not for production: everybody knows its accounts")
@@ -111,7 +117,7 @@ def demo() -> None:
 
 @cli.command()
 def serve() -> None:
-    """Serve on 127.0.0.1: web workers and the clockwork, started and stopped together."""
+    """Run the web workers and the scheduler, listening on 127.0.0.1."""
     from micro_projects.ops import startup
 
     with application() as app:
@@ -130,7 +136,7 @@ def serve() -> None:
 @cli.command()
 @click.option("--until", metavar="TIME", help="Move a demo on to TIME (ISO with zone); not in production.")
 def tick(until: str | None) -> None:
-    """Do all due work now, once."""
+    """Run pending scheduled jobs once."""
     from micro_projects.community.people.checks import require_own_key
     from micro_projects.kernel.clock import ManualClock
     from micro_projects.server.scheduler import Unasked, by_hand, tick
@@ -139,7 +145,7 @@ def tick(until: str | None) -> None:
         if until and app.extensions["settings"].production:
             raise click.UsageError("--until is for demo clocks, not for production")
         at = _instant(until) if until else None
-        require_own_key()  # in another's folder a round's key would be taken for lost, publicly
+        require_own_key()  # with the wrong data directory, a round's key would be publicly reported as lost
         if at:
             from micro_projects.demo.filling import skip_to
 
@@ -157,7 +163,7 @@ def tick(until: str | None) -> None:
     "--right", is_flag=True, help="You compared: the machine's clock is right as it is now. Go on by it."
 )
 def clock(right: bool) -> None:
-    """Say what time it is here, and whether the clock has leapt; exit 1 while nothing is done for that."""
+    """Show the server's time; exit 1 while writes are blocked by a clock jump."""
     from micro_projects.web.formatting import ZONE
     from micro_projects.web.transactions import measure_clock_jump
 
@@ -180,7 +186,7 @@ def clock(right: bool) -> None:
     "--files", is_flag=True, help="Read every stored file and compare it with its hash; takes long."
 )
 def doctor(as_json: bool, files: bool = False) -> None:
-    """Check settings, schema, ledger, log and every invariant on the data."""
+    """Check the settings, schema, ledger, public log and data invariants; exit 1 on findings."""
     from micro_projects.ops.doctor import examine
 
     with application() as app:
@@ -204,7 +210,7 @@ def doctor(as_json: bool, files: bool = False) -> None:
 def read_file(
     kind: str, file: IO[bytes], as_json: bool, opening: str | None, closing: str | None, account: str
 ) -> None:
-    """Show how a file people bring is read, without a database; exit 1 when it could not be taken over."""
+    """Validate an import file without importing it; exit 1 if it has errors."""
     from micro_projects.cli.validate_import import Asked, answer
     from micro_projects.kernel.money import Money
     from micro_projects.kernel.refusal import Refused
@@ -227,7 +233,7 @@ def read_file(
 
 @cli.command()
 def tour() -> None:
-    """Play a whole cycle over HTTP on a throw-away copy, printing each step with its page's address."""
+    """Simulate a full cycle over HTTP on a temporary copy, printing each step and its URL."""
     from micro_projects.demo.tour import tour as run
 
     sys.exit(run(click.echo))
@@ -236,7 +242,10 @@ def tour() -> None:
 @cli.command()
 @click.argument("path", type=click.Path(path_type=Path, file_okay=False))
 def backup(path: Path) -> None:
-    """Copy the database and the stored files to the folder PATH while everything runs. Keys stay where they are."""
+    """Back up the database and stored files to the directory PATH.
+
+    The server can stay running. Keys are not included.
+    """
     from micro_projects.community.files.stores import Folder
     from micro_projects.ops.backup import back_up, say_damaged, say_lost
 
@@ -251,7 +260,7 @@ def backup(path: Path) -> None:
 @cli.command()
 @click.argument("path", type=click.Path(path_type=Path, exists=True))
 def restore(path: Path) -> None:
-    """Bring back a back-up into an empty database, once its log is found whole."""
+    """Verify a backup's log and restore the backup into an empty database."""
     from micro_projects.community.files import storage
     from micro_projects.ops import startup
     from micro_projects.ops.backup import restore as run
@@ -271,9 +280,9 @@ def restore(path: Path) -> None:
 @cli.command()
 @click.argument("url", default="")
 def move(url: str) -> None:
-    """Move the running district from SQLite to the empty PostgreSQL database at URL, and prove that all is there.
+    """Move the live data from SQLite to the empty PostgreSQL database at URL, and verify the copy.
 
-    Without URL it is asked for: a command line, and a password in it, is read by everybody on the machine.
+    Omit URL to be prompted for it: other users of the host can see a password on the command line.
     """
     from micro_projects.extensions import db
     from micro_projects.ops.sqlite_to_postgresql import move as run
@@ -317,7 +326,10 @@ def _instant(typed: str) -> datetime:
 
 
 def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[..., Any]:
-    """Run a package's command inside the application, and sign what it disclosed; a refusal is one line and exit 1."""
+    """Wrap a command callback to run in a request context and, if `signs`, sign new log entries afterwards.
+
+    A `Refused` prints one line and exits 1 (2 for status 422).
+    """
     from functools import wraps
 
     @wraps(command)
@@ -339,14 +351,14 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
     return run
 
 
-# What runs without the application is loaded when asked for: it brings its own libraries, and a start is waited for.
+# Standalone commands parse their own arguments and are imported lazily, to keep startup fast.
 _AS_ASKED: dict[str, Any] = {"ignore_unknown_options": True, "help_option_names": []}
 
 
 @click.command(context_settings=_AS_ASKED)
 @click.argument("asked", nargs=-1, type=click.UNPROCESSED)
 def witness(asked: tuple[str, ...]) -> None:
-    """Remember a log's head, check that each later one extends it, and cosign with the time (见证)."""
+    """Act as a witness (见证): check that the log only grows, and cosign its checkpoint with a timestamp."""
     from micro_projects.verification.witnessing.command import witness as run
 
     run.main(list(asked), prog_name="micro-projects witness")
@@ -355,14 +367,14 @@ def witness(asked: tuple[str, ...]) -> None:
 @click.command(context_settings=_AS_ASKED)
 @click.argument("asked", nargs=-1, type=click.UNPROCESSED)
 def verify(asked: tuple[str, ...]) -> None:
-    """Check an evidence bundle or an application's log (核对), without database or server."""
+    """Verify an evidence bundle or a published log (核对); needs no database or server."""
     from micro_projects.verification.verifying.command import run
 
     sys.exit(run(asked))
 
 
 def attach() -> click.Group:
-    """The whole command line: ours and each package's (``commands.COMMANDS``), run inside the application."""
+    """Add the standalone commands and each package's ``commands.COMMANDS`` to the `cli` group, and return it."""
     from micro_projects import registry
     from micro_projects.voting.counting.comparing_command import simulate_command
     from micro_projects.voting.counting.tally import tally_command
@@ -374,13 +386,13 @@ def attach() -> click.Group:
         cli.add_command(witness)
         for module in registry.modules("commands"):
             for command in module.COMMANDS:
-                # while keys change, the signer's own next pass says which of them sign
+                # `log` commands may change keys; the signer's next pass decides which of them sign
                 cli.add_command(_wrapped(command, signs=command.name != "log"))
     return cli
 
 
 def _wrapped(command: click.Command, signs: bool) -> click.Command:
-    """A copy that runs inside the application; a package's own command stays as it is."""
+    """Return a copy of a command or group whose callbacks run inside the application."""
     made = copy(command)
     if isinstance(made, click.Group):
         made.commands = {name: _wrapped(sub, signs) for name, sub in made.commands.items()}
@@ -394,11 +406,11 @@ def set_library_defaults() -> None:
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # numpy's threads only slow down small matrices
     os.environ.setdefault(
         "PYPINYIN_NO_PHRASES", "true"
-    )  # we look up single characters: a tenth of the memory
+    )  # only single characters are looked up; uses a tenth of the memory
 
 
 def main() -> None:
-    """What ``micro-projects`` runs."""
+    """Run the ``micro-projects`` console script."""
     set_library_defaults()
     terminal.write_anything()
     with _loading():

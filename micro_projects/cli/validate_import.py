@@ -1,4 +1,4 @@
-"""``micro-projects read``: what a file says, as the application would read it, without application or database."""
+"""``micro-projects read``: parse an import file as the application would, without a database."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ BUDGET = N_("预算：%(budget)s")
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """What a person says beside the file."""
+    """Command-line options for a bank statement: its balances and the expected account."""
 
     opening: Money | None = None
     closing: Money | None = None
@@ -47,21 +47,23 @@ class Asked:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """Rows by the headings of the sample; with a fault nothing would be taken over."""
+    """The parse result: rows keyed by template heading, notes and errors. Any error would block the import."""
 
     rows: list[dict[str, str]] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     faults: list[dict[str, Any]] = field(default_factory=list)
 
     def as_json(self) -> str:
-        """For programs."""
         return json.dumps(
             {"rows": self.rows, "notes": self.notes, "faults": self.faults}, ensure_ascii=False, indent=1
         )
 
 
 def answer(kind: str, data: bytes, asked: Asked) -> Answer:
-    """Read `data` as a file of this kind; what refuses it whole is a fault of row 0."""
+    """Parse `data` as an import file of `kind` (a key of `KINDS`).
+
+    A rejected file is returned as a single error, at row 0 if no line is known.
+    """
     try:
         return KINDS[kind](data, asked)
     except Refused as refused:

@@ -32,7 +32,7 @@ MOVED_MODULES = {f"{ROOT}.{old}": f"{ROOT}.{new}" for old, new in _read_table("m
 
 
 def resolve_module(name: str) -> str:
-    """The current path of a module, however often it has moved."""
+    """Return a module's current path, following any chain of moves."""
     while name in MOVED_MODULES:
         name = MOVED_MODULES[name]
     return name
@@ -77,7 +77,7 @@ class _MovedModules(MetaPathFinder, Loader):
         sys.modules[old] = current
 
     def get_code(self, name: str) -> CodeType | None:
-        """For ``python -m OLD_PATH``."""
+        """Return the current module's code, so that ``python -m OLD_PATH`` works."""
         current = resolve_module(name)
         return SourceFileLoader(current, str(_locate(current))).get_code(current)
 
@@ -88,7 +88,10 @@ def _locate(name: str) -> Path:
 
 
 def _forward_package(old: ModuleType, current: ModuleType) -> None:
-    """An old package stays a module of its own, because its submodules had other names than today's."""
+    """Forward an old package's attributes to the current one.
+
+    It stays a separate module because its submodule names differ.
+    """
 
     def forward(name: str) -> Any:
         if f"{old.__name__}.{name}" in MOVED_MODULES:
@@ -99,7 +102,7 @@ def _forward_package(old: ModuleType, current: ModuleType) -> None:
 
 
 def _adapt_module(current: ModuleType, adapters: Mapping[str, Any]) -> ModuleType:
-    """A view of `current` in which some functions also accept their old arguments."""
+    """Return a proxy of `current` in which the functions named in `adapters` also accept their old arguments."""
 
     class AdaptedModule(ModuleType):
         def __getattr__(self, name: str) -> Any:

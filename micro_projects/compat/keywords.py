@@ -1,4 +1,4 @@
-"""Arguments that were renamed still answer to what released programs call them."""
+"""Keep the old names of renamed keyword arguments working."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 def renamed(**now_called: str) -> Callable[[F], F]:
-    """``@renamed(held="office")``: who says ``held=`` means `office`. On a class, the same of its constructor."""
+    """Decorate a function or class to accept old keyword names: ``@renamed(held="office")`` passes ``held=`` as
+    `office`.
+    """
 
     def decorate(target: F) -> F:
         if isinstance(target, type):

@@ -49,7 +49,9 @@ def _packs(today: Function, lines: Any) -> Any:
 
 
 def accept_single_claim(pay: F) -> F:
-    """For `demo.executing.pay`, which took ``work, what, amount`` instead of a list of them."""
+    """Decorate `demo.executing.pay` to also accept its old ``work, what, amount`` arguments instead of a list of
+    them.
+    """
 
     def is_old(*args: Any, **named: Any) -> bool:
         return len(args) + len(named) == 4
@@ -61,7 +63,7 @@ def accept_single_claim(pay: F) -> F:
 
 
 def accept_code_keyword(see_through: F) -> F:
-    """For `demo.proposing.see_through`, which took one ``code`` instead of several."""
+    """Decorate `demo.proposing.see_through` to also accept its old ``code=`` keyword."""
 
     def call(today: Function, stage: Any, code: str, **named: Any) -> Any:
         return today(stage, code, **named)

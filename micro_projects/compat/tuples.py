@@ -1,4 +1,4 @@
-"""A named tuple that has gained fields is still the tuple that released programs unpack, as `os.stat_result` is."""
+"""Add fields to a named tuple without breaking code that unpacks it, as `os.stat_result` does."""
 
 from __future__ import annotations
 
@@ -10,9 +10,10 @@ T = TypeVar("T", bound=type)
 
 
 def unpacks_until(last: str) -> Callable[[T], T]:
-    """``@unpacks_until("state")`` on a NamedTuple: fields after `state` are given as ever, and read by name only.
+    """Decorate a NamedTuple so that the fields after `last` can be passed as usual but read only by name.
 
-    Length, indices, comparison, hash, `_fields` and `_asdict` know nothing of them, though a type checker thinks so.
+    Length, indexing, comparison, hash, `_fields` and `_asdict` ignore them, although type checkers assume
+    otherwise.
     """
 
     def decorate(whole: T) -> T:

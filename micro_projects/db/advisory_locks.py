@@ -1,6 +1,6 @@
-"""Whose turn it is where several machines could do the same: the database they share says so.
+"""PostgreSQL advisory locks that let only one server of a cluster do a task at a time.
 
-A turn ends with its connection. When a machine is lost, PostgreSQL gives its turn to another within half a minute.
+A lock ends with its connection, so a failed server's lock is released within half a minute.
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from sqlalchemy import func, select
 from sqlalchemy.engine import Engine
 
 ACTS, CLOCK, SIGNER = 0x3A3A5, 0x3A3A6, 0x3A3A7
-"""Each has a lock of its own; acts take theirs with their transaction (`postgresql.take_turn`)."""
+"""Advisory lock ids for writes, the scheduler and the signer. See `postgresql.acquire_write_lock` for the first."""
 
 
 @contextmanager
 def turn(engine: Engine, whose: int) -> Iterator[None]:
-    """Wait until nobody else has it. SQLite serves one machine, where nobody else could."""
+    """Wait for the advisory lock `whose` and hold it for the block. Does nothing on SQLite, which has one server."""
     if engine.dialect.name == "sqlite":
         yield
         return
@@ -29,14 +29,19 @@ def turn(engine: Engine, whose: int) -> Iterator[None]:
 
 @contextmanager
 def turn_if_free(engine: Engine, whose: int) -> Iterator[bool]:
-    """Whether one has it, without waiting: who has not leaves the work to whoever is at it."""
+    """Try to take the advisory lock `whose` without waiting, and yield whether it was acquired (always true on
+    SQLite).
+    """
     with long_turn_if_free(engine, whose) as keep:
         yield keep is not None
 
 
 @contextmanager
 def long_turn_if_free(engine: Engine, whose: int) -> Iterator[Callable[[], object] | None]:
-    """The same, with what to call now and then: PostgreSQL ends the turn of whoever is silent for ten minutes."""
+    """Try to take the advisory lock `whose` without waiting; yield a keep-alive function, or None if it is taken.
+
+    Call the function regularly: PostgreSQL ends a transaction that is idle for ten minutes.
+    """
     if engine.dialect.name == "sqlite":
         yield lambda: None
         return

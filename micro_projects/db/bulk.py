@@ -1,4 +1,4 @@
-"""Many rows at once while everybody else waits: as the driver takes them, without an object for each."""
+"""Bulk inserts that bypass the ORM, to keep the write lock short."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from micro_projects.db.session import db
 from micro_projects.db.types import UtcDateTime
 
 AT_ONCE = 50
-"""Rows in one statement of SQLite's: beginning and ending one takes as long as a row."""
+"""Rows per SQLite INSERT; each statement costs about as much as one row."""
 
 
 def reserve_ids(model: Any, count: int) -> Sequence[int]:
-    """The next `count` keys of a table, taken within an act."""
+    """Return the next `count` primary keys for a model's table. Call inside a write transaction."""
     table = cast(Table, model.__table__)
     if db.engine.dialect.name == "sqlite":
         first = (db.session.scalar(select(func.max(table.c.id))) or 0) + 1
@@ -31,13 +31,16 @@ def reserve_ids(model: Any, count: int) -> Sequence[int]:
 
 
 def encode_instant(at: datetime) -> Any:
-    """An instant as `put` takes it."""
+    """Convert an aware datetime to the driver's representation, for `insert_rows`."""
     process = UtcDateTime().dialect_impl(db.engine.dialect).bind_processor(db.engine.dialect)
     return process(at) if process else at
 
 
 def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> None:
-    """Insert rows of these columns, in the order given; their values as the driver keeps them."""
+    """Insert rows in order, using COPY on PostgreSQL.
+
+    `columns` is space-separated; values must already be in the driver's format.
+    """
     if not rows:
         return
     connection, table = db.session.connection(), cast(Table, model.__table__)
@@ -62,14 +65,14 @@ def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> No
         with cursor, cursor.copy(said) as copy:
             for row in rows:
                 copy.write_row(row)
-    except failure as error:  # as SQLAlchemy tells it of any other statement
+    except failure as error:  # wrap it as SQLAlchemy does for ordinary statements
         if lost := connection.dialect.is_disconnect(error, connection.connection, None):
-            connection.invalidate(error)  # else taking the act back fails too, and that is all one hears
+            connection.invalidate(error)  # otherwise the rollback fails too and masks this error
         raise DBAPIError.instance(said, None, error, failure, connection_invalidated=lost) from error
 
 
 def grown(*models: Any) -> None:
-    """Between acts: these tables are much larger than they were, and PostgreSQL would plan as before for a minute."""
+    """Refresh PostgreSQL's planner statistics after a bulk load of these models. Call outside a write transaction."""
     if db.engine.dialect.name == "postgresql":
         db.session.rollback()
         db.session.execute(text(f"ANALYZE (SKIP_LOCKED) {', '.join(one.__table__.name for one in models)}"))
@@ -79,9 +82,9 @@ def grown(*models: Any) -> None:
 def insert_few(
     connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]], key: tuple[str, ...] = ()
 ) -> None:
-    """Insert the rows of acts that are done together, in their order; each in place of one with the same `key`.
+    """Insert the rows of a group commit in order, replacing any existing row with the same `key` columns.
 
-    PostgreSQL gets them as one value, so that it is the same statement however many they are.
+    PostgreSQL receives them as one JSON value, so the statement is the same for any number of rows.
     """
     if connection.dialect.name == "sqlite":
         connection.execute(_into_sqlite(table, tuple(rows[0]), key), rows)

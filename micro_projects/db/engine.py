@@ -32,7 +32,7 @@ def configure_engine(engine: Engine) -> Engine:
 def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
     if dialect.name == "sqlite":
         sqlite.before_connecting(given[0])
-        return None  # as always
+        return None  # let SQLAlchemy connect as usual
     return _postgresql().Connection.to(named)
 
 
@@ -55,7 +55,7 @@ def _begun(connection: Connection) -> None:
 
 
 def _postgresql() -> Any:
-    """Loaded where it is spoken with: its driver takes half a second, and SQLite waits for nobody."""
+    """Import the PostgreSQL module lazily: its driver takes half a second to load."""
     from micro_projects.db import postgresql
 
     return postgresql

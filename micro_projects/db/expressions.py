@@ -9,26 +9,26 @@ from sqlalchemy import ColumnElement, and_, false, func, literal_column, or_
 
 
 def inline_literal(value: int | str) -> ColumnElement[Any]:
-    """A number or a word of ours, written into the statement.
+    """Return a trusted constant as an SQL literal rather than a bound parameter.
 
-    Bound, and compared as in the condition of an `index_where`, it has SQLite plan the whole statement at every use.
+    SQLite replans a statement on every execution if a bound value is compared as in a partial index's condition.
     """
     return literal_column(str(value) if isinstance(value, int) else "'" + value.replace("'", "''") + "'")
 
 
 def few_after(column: Any, since: Any) -> ColumnElement[bool]:
-    """`column > since`, where the years before are many.
+    """Return ``column > since`` with a far upper bound, for a date column in which few rows match.
 
-    Of a bound that it cannot see PostgreSQL expects a third of all rows, and reads them all; of a range, one in 200.
+    PostgreSQL estimates a third of all rows for an open range with a parameter, but one in 200 for a closed one.
     """
     return and_(column > since, column < inline_literal("9999-01-01"))
 
 
 def starts_with(column: Any, value: Any) -> ColumnElement[bool]:
-    """`column.startswith`, for a value that is bound later: every character in it means itself."""
+    """Return a prefix test that works with a bound parameter and, unlike LIKE, has no wildcards."""
     return cast(ColumnElement[bool], func.substr(column, 1, func.length(value)) == value)
 
 
 def in_or_below(column: Any, paths: Iterable[Any]) -> ColumnElement[bool]:
-    """That the path in `column` is one of these places', or lies below one."""
+    """Return the condition that the area path in `column` equals or lies below one of `paths`."""
     return or_(false(), *(starts_with(column, path) for path in paths))

@@ -10,19 +10,20 @@ from sqlalchemy.orm import QueryableAttribute
 
 
 def index_of_given(name: str, *columns: str) -> sa.Index:
-    """An index of the rows in which the first of `columns` is not NULL."""
+    """Return a partial index of the rows in which the first of `columns` is not NULL."""
     return index_where(name, f"{columns[0]} IS NOT NULL", *columns)
 
 
 def index_where(name: str, condition: str, *columns: str) -> sa.Index:
-    """An index of the rows of which `condition` holds."""
+    """Return a partial index of the rows that satisfy the SQL `condition`."""
     return sa.Index(name, *columns, sqlite_where=sa.text(condition), postgresql_where=sa.text(condition))
 
 
 def limit_column_statistics(*columns: QueryableAttribute[Any]) -> None:
-    """Thousands of rows come with each new value of these: PostgreSQL is to list one value of them, not a hundred.
+    """Set PostgreSQL's statistics target to 1 for columns where each new value brings thousands of rows.
 
-    What is not on a whole list it takes for absent, and joins row by row: half a minute for a round's turnout.
+    With a complete list of values, the planner assumes that a new one is absent and picks a nested loop: half a
+    minute for a round's turnout.
     """
     for one in columns:
         said = f"ALTER TABLE {one.table.name} ALTER COLUMN {one.name} SET STATISTICS 1"

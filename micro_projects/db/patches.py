@@ -16,10 +16,10 @@ P = ParamSpec("P")
 
 
 def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
-    """An alias or subquery indexes its columns when it is first asked for one, and threads share them.
+    """Wrap SQLAlchemy's column lookup in a lock, because shared aliases build their column index lazily.
 
-    Another thread that asks meanwhile is told that there is none. SQLAlchemy then takes the table's own column, warns,
-    and keeps that: a statement asks about the wrong row for as long as the process lives.
+    A concurrent lookup would find nothing, fall back to the base table's column and cache the wrong query for the
+    life of the process.
     """
     lock = threading.RLock()
     os.register_at_fork(before=lock.acquire, after_in_parent=lock.release, after_in_child=lock.release)

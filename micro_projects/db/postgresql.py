@@ -1,7 +1,7 @@
-"""PostgreSQL as acts rely on it, whatever the server, the role, the database or a pooler in between are set to.
+"""PostgreSQL connection settings and commit recovery, independent of server, role or pooler defaults.
 
-Behind a pooler, which may hand connections round after every transaction, settings go with each transaction and nothing
-is prepared on the server. A connection to the server itself is told once, and may prepare (docs/postgresql.md).
+Behind a transaction pooler, settings are sent with each transaction and statements are not prepared. A direct
+connection is configured once and may prepare statements.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ import sqlalchemy as sa
 from micro_projects.db.advisory_locks import ACTS
 
 LOCK_SECONDS = 30
-"""Longest wait for another's act; nginx gives a page up after 300."""
+"""Longest wait for the write lock; nginx times out after 300 seconds."""
 IDLE_SECONDS = 60
-"""An act that is silent for so long has lost its machine: the server ends it, and the next one has its turn."""
+"""Idle timeout of a write transaction, so that a failed host releases the write lock."""
 READING_SECONDS = 600
-"""The same for whoever only reads, and keeps nobody waiting."""
+"""Idle timeout of a read transaction, which blocks nobody."""
 ASKING_SECONDS = 15
-"""How long the server is asked what became of a COMMIT that it did not answer."""
+"""How long to try to learn the outcome of an unacknowledged COMMIT."""
 PREPARE_AFTER = 5
 """Executions after which a direct connection prepares a statement (psycopg's default); a rollback forgets them."""
 
@@ -33,16 +33,16 @@ NETWORK = {
     "keepalives_interval": 5,
     "keepalives_count": 3,
     "tcp_user_timeout": 30_000,  # milliseconds
-    "target_session_attrs": "primary",  # of several servers, the one that can be written
+    "target_session_attrs": "primary",  # with several hosts, connect to the writable one
 }
-"""A server that is lost is noticed within half a minute; what DATABASE_URL says goes first."""
+"""Client keep-alives that detect a lost server within half a minute. Options in DATABASE_URL take precedence."""
 _AND_BACK = """
 SET tcp_keepalives_idle = 15;
 SET tcp_keepalives_interval = 5;
 SET tcp_keepalives_count = 3;
 SET tcp_user_timeout = 30000
 """
-"""So does the server notice a machine of ours; shared by a pooler, it harms nobody."""
+"""Server-side keep-alives that detect a lost client; harmless on a pooled connection."""
 
 _ALWAYS = """
 SET LOCAL search_path = public, pg_temp;
@@ -55,20 +55,21 @@ SET LOCAL statement_timeout = 0;
 SET LOCAL jit = off;
 SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off';
 """
-"""`synchronous_commit`: what is acknowledged is on the disk; whether on a second machine too is the server's say.
-`jit`: with a district's rows the server would compile a statement for five seconds that it answers in half of one."""
+"""`synchronous_commit`: an acknowledged write is on disk; replication is left to the server's configuration.
+`jit`: on a district's data, compiling takes five seconds for a query that runs in half of one.
+"""
 _QUICK_TO_PACK = """
 SELECT set_config(name, 'lz4', false) FROM pg_settings
 WHERE name = 'default_toast_compression' AND 'lz4' = ANY(enumvals)
 """
-"""Where the server has it: its usual way takes 50 ms over the megabyte of a large lot or result, within the act."""
+"""Use lz4 where available: the default compression holds the write lock 50 ms for a large draw or result."""
 
 
 def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str:
-    """What a transaction begins with: one message to the server. A `direct` connection was told how to read.
+    """Return the SQL that begins a transaction in one round trip; a `direct` connection already has its settings.
 
-    With `one_moment` a reader sees nothing that is written after its first statement, as always on SQLite.
-    Never an act: its first statement waits for the turn.
+    `one_moment` gives a reader one snapshot, as on SQLite. It is ignored for writers, whose snapshot would predate
+    the write lock.
     """
     level = "REPEATABLE READ" if one_moment and not write else "READ COMMITTED"
     begun = f"BEGIN ISOLATION LEVEL {level} READ WRITE;"
@@ -86,7 +87,7 @@ def _patience(idle: int) -> str:
 
 
 class Turn(NamedTuple):
-    """By what an act is known again: its number, which server gave it, and when."""
+    """Identifies a write transaction after reconnecting: its id, the server's start time and when it began."""
 
     number: str
     server: str
@@ -94,9 +95,9 @@ class Turn(NamedTuple):
 
 
 def acquire_write_lock(connection: sa.Connection, shared: bool) -> None:
-    """Wait for the one lock of all acts; the connection knows from now on what it is writing.
+    """Wait for the global write lock, exclusive or `shared`, and record the transaction's id on the connection.
 
-    Shared acts find rows by their keys: left to itself, the server would plan their statements anew for each value.
+    Shared transactions look rows up by key, so they use generic plans instead of replanning for each value.
     """
     how = "_shared" if shared else ""
     plans = ", set_config('plan_cache_mode', 'force_generic_plan', true)" if shared else ""
@@ -110,28 +111,32 @@ def acquire_write_lock(connection: sa.Connection, shared: bool) -> None:
 
 
 class Unanswered(psycopg.OperationalError):
-    """The connection was lost at COMMIT, and nobody could say what became of it: written, or not."""
+    """The connection was lost during COMMIT and the outcome could not be determined."""
 
     unanswered = True
 
 
 class Connection(psycopg.Connection[Any]):
-    """One that finds out what became of an act whose COMMIT was not answered."""
+    """A psycopg connection that determines the outcome of an unacknowledged COMMIT."""
 
     turn: Turn | None = None
     again: Callable[[], psycopg.Connection[Any]]
-    """Connects anew, to the same."""
+    """Opens a new connection to the same database."""
     direct = False
-    """Whether no pooler stands in between: one would not let us know the server's process by its own number."""
+    """Whether there is no pooler in between, detected by comparing backend process ids."""
 
     @classmethod
     def to(cls, arguments: dict[str, Any]) -> Connection:
-        """Connect. We say BEGIN ourselves; what is prepared on a server is not there behind a pooler."""
+        """Open and configure a connection.
+
+        It uses autocommit, as BEGIN is sent explicitly, and prepares statements only if direct.
+        """
         given = {**NETWORK, "application_name": "micro-projects", **arguments}
         given |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
         try:
             made = cls.connect(**given)
-        except psycopg.ProgrammingError as wrong:  # an option that there is not: told like a wrong host
+        # report an unknown option like any other connection failure
+        except psycopg.ProgrammingError as wrong:
             raise psycopg.OperationalError(str(wrong)) from wrong
         made.direct = made.execute(f"SELECT pg_backend_pid();{_AND_BACK}").fetchone() == (
             made.info.backend_pid,
@@ -146,7 +151,7 @@ class Connection(psycopg.Connection[Any]):
         return made
 
     def commit(self) -> None:
-        """Commit; an answer that is lost is asked for again, and what is written is a success."""
+        """Commit. If the connection is lost, reconnect and treat a transaction that did commit as a success."""
         turn, self.turn = self.turn, None
         try:
             super().commit()
@@ -161,7 +166,10 @@ class Connection(psycopg.Connection[Any]):
 
 
 def is_written(turn: Turn, connect: Callable[[], psycopg.Connection[Any]]) -> bool:
-    """What became of an act; `Unanswered` when nobody says so in time."""
+    """Reconnect and return whether the transaction `turn` committed.
+
+    Raises `Unanswered` if that cannot be determined in time.
+    """
     until = time.monotonic() + ASKING_SECONDS
     while time.monotonic() < until:
         try:
@@ -170,7 +178,7 @@ def is_written(turn: Turn, connect: Callable[[], psycopg.Connection[Any]]) -> bo
         except Unanswered:
             raise
         except psycopg.OperationalError:
-            found = None  # the server, or the way to it, is not back yet
+            found = None  # the server or network is still down
         if found is not None:
             return found
         time.sleep(0.2)
@@ -182,7 +190,8 @@ SELECT pg_xact_status(%(number)s::xid8),
        pg_postmaster_start_time() = %(server)s::timestamptz
        AND coalesce(pg_stat_get_bgwriter_stat_reset_time() < %(began)s::timestamptz, true)
 """
-"""The second: the server ran all the while. One that crashed, or took another's place, may give a number again."""
+"""The second column is whether the server ran throughout; after a crash or failover, transaction ids may be reused.
+"""
 
 _END = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_xid = (%(number)s::xid8)::xid"
 
@@ -192,18 +201,16 @@ def _ask(asked: psycopg.Connection[Any], turn: Turn) -> bool | None:
     try:
         state, same = asked.execute(_ASK, known).fetchone() or (None, False)
     except psycopg.errors.InvalidParameterValue:
-        return False  # a number not given yet: this server never had it
+        return False  # the id is in the future, so this server never saw the transaction
     if state == "in progress" and same:
-        asked.execute(
-            _END, known
-        )  # its COMMIT never came, or is being done: in a moment it is one or the other
+        asked.execute(_END, known)  # end the backend to force a commit or an abort, then check again
         return None
     if state is None or (state == "committed" and not same):
         raise Unanswered("the server was started anew at COMMIT, and cannot say what became of it")
     return bool(state == "committed")
 
 
-# -- what no setting of ours can mend -------------------------------------------------------------------
+# Server problems that session settings cannot fix
 
 _LOOK = """
 SELECT current_setting('server_encoding') AS encoding,
@@ -221,7 +228,10 @@ SELECT current_setting('server_encoding') AS encoding,
 
 
 def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
-    """Why this database cannot be used as it is, and what mends it; `making`: tables are to be made or changed."""
+    """Yield each reason the database is unusable, with its fix.
+
+    With `making`, also check the right to change the schema.
+    """
     at = connection.exec_driver_sql(_LOOK).one()
     if at.version < 130000:
         yield f"PostgreSQL {at.version // 10000} is too old; 13 or newer is needed"
@@ -251,5 +261,5 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
 
 
 def loses_data(connection: sa.Connection) -> bool:
-    """Whether the server was told not to wait for its disk: a power cut may then destroy the database."""
+    """Return whether fsync or full_page_writes is off, so that a power cut could corrupt the database."""
     return not connection.exec_driver_sql(_LOOK).one().safe

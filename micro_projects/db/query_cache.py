@@ -28,19 +28,19 @@ S = TypeVar("S", bound=Executable)
 _Kind = tuple[tuple[str, ...], int]
 
 KINDS_OF_PEOPLE = 16
-"""For so many a statement is kept."""
+"""Maximum cached variants of one statement."""
 _ALIASES: dict[tuple[Any, str], Any] = {}
 
 
 def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]]:
-    """Call what `build` makes with values: ``db.session.execute(*_below(path, now))``.
+    """Decorate a query builder to cache its statement: ``db.session.execute(*_below(path, now))``.
 
-    Use it only where a profile shows that building the query matters; otherwise write a plain `select()`.
+    The decorated function returns (statement, parameters). Use it only where a profile shows that building the
+    query matters; otherwise write a plain `select()`.
 
-    `build` itself is called once, with a parameter to bind where each value goes: it may compare them, not look.
-    Of an argument named ``actor`` it may look at the roles and count the rolls: it is called once for each such kind
-    of person, with parameters in the place of their id, places and entries. Of ``below``, the paths of places, it may
-    see how many they are. What it takes by keyword only it may look at: it is called once for each such value.
+    `build` receives bind parameters instead of values, so it cannot branch on them. There are three exceptions,
+    each cached per variant: the roles and number of rolls of an argument named ``actor``, the length of one named
+    ``below`` (area paths), and the values of keyword-only arguments.
     """
     expects = signature(build)
     names = tuple(expects.parameters)
@@ -60,7 +60,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
     def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
         values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
-            expects.bind(*args, **kwargs)  # it says what is wrong, if anything
+            expects.bind(*args, **kwargs)  # raises TypeError for a wrong call
         kind = paths = None
         if (actor := values.pop("actor", None)) is not None:
             kind = tuple(holding.role for holding in actor.holdings), len(actor.rolls)
@@ -74,9 +74,10 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
 
 
 def _keyed(statement: S) -> S:
-    """With the key under which its SQL is kept, made before another thread sees it.
+    """Compute the statement's cache key before other threads can see it, and return the statement.
 
-    Made while another thread adds a `where`, the key is copied along, and each of the two is answered as the other.
+    If it were computed while another thread adds a `where`, both statements could share one key and run each
+    other's SQL.
     """
     cast(Any, statement)._generate_cache_key()
     return statement
@@ -105,21 +106,22 @@ def _of(actor: Actor) -> dict[str, Any]:
 
 
 def get_alias(model: type[M], part: str) -> type[M]:
-    """`aliased`, made once for each `part` that the table plays: making one takes as long as a small query.
+    """Return a cached, thread-safe alias of `model` for the role `part`; creating one costs as much as a small
+    query.
 
-    Two pieces of one statement that name the same part mean the same row.
+    Within one statement, the same `part` refers to the same alias.
     """
     if (model, part) not in _ALIASES:
         made = aliased(model)
         inspect(made).selectable.c  # noqa: B018 - its columns are made before another thread sees it
-        _ALIASES.setdefault((model, part), made)  # of two made at once, everybody gets the first
+        _ALIASES.setdefault((model, part), made)  # if two threads race, both get the first alias
     return cast("type[M]", _ALIASES[model, part])
 
 
 def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEngine[Any]) -> Executable:
-    """What `build` makes of parameters with these names and types, written out with all its constants.
+    """Precompile `build`'s query to SQL text, with constants inlined and the parameters named and typed by `types`.
 
-    For a long statement of plain columns that every request asks: there is less to bind and to look up each time.
+    For long queries of plain columns that run on every request.
     """
     built = build(**{name: literal_column(f":{name}", type_) for name, type_ in types.items()})
     said = text(str(built.compile(dialect=dialect, compile_kwargs={"literal_binds": True})))

@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class Base(DeclarativeBase):
-    """Every table's base: named constraints, so that migrations can name them on both databases."""
+    """Base class of all models. Constraints get predictable names so that migrations work on both databases."""
 
     registry = registry(
         metadata=sa.MetaData(

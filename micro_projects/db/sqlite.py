@@ -1,4 +1,4 @@
-"""SQLite as acts rely on it: what every connection is told, whose turn it is to write, and who may."""
+"""SQLite connection settings, the fair write lock, and the marker that closes a database moved to PostgreSQL."""
 
 from __future__ import annotations
 
@@ -25,37 +25,39 @@ MOVING = Refusal(
 )
 
 WAL_BYTES = 4 * 1024 * 1024
-"""The WAL is cut back to this when it begins anew; so one that is longer waits to be copied into the database."""
+"""Size to which the WAL is truncated on reset; a longer WAL therefore needs a checkpoint."""
 WAL_PAGES = {True: 1000, False: 10_000}
-"""From so many the library copies it while committing: for shared acts, which come without a pause; for others."""
+"""Automatic checkpoint threshold in pages, for shared (True) and exclusive (False) write transactions."""
 PRAGMAS = (
     "journal_mode=WAL",
     "synchronous=FULL",
     f"journal_size_limit={WAL_BYTES}",
     "foreign_keys=ON",
     "busy_timeout=10000",
-    "secure_delete=ON",  # what is destroyed is written over on the disk, however the library was built
+    "secure_delete=ON",  # overwrite deleted data on disk, whatever SQLite's build options
 )
 _IN_MEMORY = (None, "", ":memory:")
 _SHARED = stat.S_ISGID | stat.S_IWGRP
 
 
 def before_connecting(database: str) -> None:
-    """See that a file that the library would make is made for whom its folder is."""
+    """Create the database file with group access if its directory is shared (see `open_to_group`)."""
     if database not in _IN_MEMORY and not database.startswith("file:"):
         open_to_group(Path(database))
 
 
 def prepare(connection: Any) -> None:
-    """Tell a new connection what holds for all of them. We say BEGIN ourselves."""
+    """Apply `PRAGMAS` to a new connection and turn off the driver's implicit BEGIN."""
     connection.isolation_level = None
     for pragma in PRAGMAS:
         connection.execute(f"PRAGMA {pragma}")
 
 
 def before_beginning(pooled: Any, *, write: bool, shared: bool = False) -> None:
-    """What a long statement needs to be undone stays in memory: in a file it takes twice the time, and holds what
-    was destroyed. Readers keep their files, for sorting a district.
+    """Set the temp store and checkpoint threshold for a read or write transaction.
+
+    Writers keep statement journals in memory: files are twice as slow and would retain deleted data. Readers use
+    files for large sorts.
     """
     if pooled.info.get("writes", False) != write:
         pooled.dbapi_connection.execute(f"PRAGMA temp_store={'MEMORY' if write else 'DEFAULT'}")
@@ -66,9 +68,9 @@ def before_beginning(pooled: Any, *, write: bool, shared: bool = False) -> None:
 
 
 def checkpoint(engine: Engine) -> None:
-    """After an act, with its turn given back: megabytes are copied and waited for, and the next act goes on beside it.
+    """Checkpoint a large WAL after the write lock is released, so that the next writer need not wait.
 
-    The act is written, whatever fails here; the next one tries again.
+    Errors are ignored: the write is already committed, and the next one retries.
     """
     with suppress(OSError, sqlite3.Error, SQLAlchemyError):
         if Path(f"{engine.url.database}-wal").stat().st_size > WAL_BYTES:
@@ -77,7 +79,7 @@ def checkpoint(engine: Engine) -> None:
 
 
 def dangling(connection: Any) -> Iterator[str]:
-    """Rows that name a row which is not there: whoever writes with a program of their own can leave such."""
+    """Yield a message for each pair of tables with foreign key violations, which external writers can leave."""
     query = 'SELECT "table", parent, count(*) FROM pragma_foreign_key_check GROUP BY 1, 2 ORDER BY 1, 2'
     for table, parent, rows in connection.exec_driver_sql(query):
         yield f"{rows} of the rows of {table} name a row of {parent} that is not there"
@@ -85,16 +87,16 @@ def dangling(connection: Any) -> Iterator[str]:
 
 @contextmanager
 def queue(database: str | None) -> Iterator[None]:
-    """Wait in a fair queue for the turn to write: the library's busy handler starves writers.
+    """Hold the write lock, using a fair file lock because SQLite's busy handler starves writers.
 
-    Refused at once while the database is being moved, and for good once it has.
+    Raises `Refused` (503) during and after a move to PostgreSQL.
     """
     if database in _IN_MEMORY:
         yield
         return
     require(not is_closed(database), MOVING)
     with _turn(database):
-        require(not is_closed(database), MOVING)  # whoever had the turn before may have moved it
+        require(not is_closed(database), MOVING)  # the previous lock holder may have moved the database
         yield
 
 
@@ -108,18 +110,18 @@ def _turn(database: str | None) -> Iterator[None]:
 
 
 def moved_mark(database: str | None) -> Path:
-    """The file that closes a database: held while it is being moved, not empty once it has."""
+    """Return the path of the move marker, which is locked during a move and non-empty after it."""
     return Path(f"{database}.moved")
 
 
 def has_moved(database: str | None) -> bool:
-    """Whether a move came to its end."""
+    """Return whether the database was successfully moved to PostgreSQL."""
     mark = moved_mark(database)
     return mark.is_file() and mark.stat().st_size > 0
 
 
 def is_closed(database: str | None) -> bool:
-    """Whether acts belong elsewhere, or soon will. A move that was broken off closes nothing."""
+    """Return whether writes are blocked by a running or completed move. An interrupted move blocks nothing."""
     try:
         with moved_mark(database).open("rb") as mark:
             if mark.read(1):
@@ -134,7 +136,7 @@ def is_closed(database: str | None) -> bool:
 
 @contextmanager
 def leaving(database: str) -> Iterator[None]:
-    """Let nobody write while this lasts; nor afterwards, if it ends well."""
+    """Block other writers while the database is moved, and permanently if the block succeeds."""
     require(not is_closed(database), MOVING)
     mark = moved_mark(database)
     open_to_group(mark)
@@ -151,9 +153,10 @@ def leaving(database: str) -> Iterator[None]:
 
 
 def open_to_group(path: Path) -> None:
-    """Make a file, or open our own, as its folder is: in one of mode 2770 all accounts of its group write.
+    """In a setgid, group-writable directory (mode 2770), create `path` if needed and give the group read and write
+    access.
 
-    So the signer writes under an account of its own. SQLite gives the files that it makes beside a database its mode.
+    This lets the signer run under its own account. SQLite copies the database's mode to its auxiliary files.
     """
     folder = path.parent.stat()
     if folder.st_mode & _SHARED != _SHARED:

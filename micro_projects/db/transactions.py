@@ -19,10 +19,11 @@ from micro_projects.db.session import db
 
 @contextmanager
 def write_transaction(session: Session, *, shared: bool = False) -> Iterator[None]:
-    """One write transaction on `session`. Writers are serial; shared ones (ballots) only exclude the others.
+    """Run the block in a write transaction under the global write lock; commit on success, else roll back.
 
-    SQLite: a fair queue (flock) before BEGIN IMMEDIATE, because its busy handler starves writers.
-    PostgreSQL: one advisory lock. Either way, reads inside the transaction see the latest data.
+    `shared` transactions (ballots) exclude only non-shared ones. SQLite uses a fair file lock before BEGIN
+    IMMEDIATE, because its busy handler starves writers; PostgreSQL uses an advisory lock. Reads inside see the
+    latest data.
     """
     session.rollback()
     session.expire_all()  # a rollback does not expire objects left by an earlier commit
@@ -44,7 +45,7 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
 
 
 def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
-    """Begin to write. A SQLite connection opened while the disk was read-only stays so: those are opened anew."""
+    """Begin a write transaction, reconnecting if SQLite opened the connection while the disk was read-only."""
     options = {"write": True, "shared": shared}
     try:
         return session.connection(execution_options=options)
@@ -66,19 +67,21 @@ def _queue(engine: Engine) -> Iterator[None]:
 
 
 def read_one_moment() -> None:
-    """Begin to read anew, as a page does: until the next rollback, no act comes between two statements."""
+    """Start a new read transaction that sees one consistent snapshot until the next rollback."""
     db.session.rollback()
     db.session.connection(execution_options={"one_moment": True})
 
 
 def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
-    """One statement without a transaction around it, for who will begin an act next: a third of the messages."""
+    """Run one query outside a transaction and return its rows; saves the BEGIN and ROLLBACK round trips before a
+    write.
+    """
     with db.engine.connect().execution_options(alone=True) as connection:
         return connection.execute(question, values).all()
 
 
 def _postgresql() -> Any:
-    """Loaded where it is spoken with: its driver takes half a second, and SQLite waits for nobody."""
+    """Import the PostgreSQL module lazily: its driver takes half a second to load."""
     from micro_projects.db import postgresql
 
     return postgresql
@@ -88,7 +91,9 @@ _LATER = "once the act is written"
 
 
 def once_written(do: Callable[[], None]) -> None:
-    """Run `do` when the act in hand is committed; never when it is rolled back: a key goes only with its last use."""
+    """Call `do` after the current transaction commits, and never if it rolls back; used, for example, to delete key
+    files.
+    """
     db.session().info.setdefault(_LATER, []).append(do)
 
 

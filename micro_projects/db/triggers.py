@@ -9,7 +9,7 @@ from micro_projects.kernel.state_machine import Machine
 
 @dataclass(frozen=True, slots=True)
 class Trigger:
-    """One guard the database itself keeps, in both dialects. `sqlite` and `postgresql` are full statements."""
+    """A database trigger; `sqlite` and `postgresql` are the statements that create it."""
 
     name: str
     table: str
@@ -20,13 +20,15 @@ class Trigger:
 TRIGGERS: dict[str, Trigger] = {}
 
 MACHINES: dict[str, Machine] = {}
-"""The transition table of each table with a state."""
+"""The state machine of each table that has a state column, by table name."""
 
 
 def add_check_trigger(
     name: str, table: str, *, when: str, sqlite_if: str, postgres_if: str | None = None, columns: str = ""
 ) -> None:
-    """Refuse `when` (``UPDATE``, ``DELETE``, ``INSERT``) on `table` if the condition on NEW/OLD holds."""
+    """Register a trigger that rejects `when` (``UPDATE``, ``DELETE`` or ``INSERT``) on `table` if the condition on
+    NEW/OLD is true.
+    """
     of = f" OF {columns}" if columns else ""
     message = f"{name} refused"
     returned = "OLD" if when == "DELETE" else "NEW"
@@ -41,7 +43,9 @@ def add_check_trigger(
 
 
 def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres_when: str) -> None:
-    """A trigger of one's own: the SQLite statement; the PL/pgSQL body (``BEGIN … END``) and when it runs."""
+    """Register a custom trigger from its SQLite statement, and its PL/pgSQL body (``BEGIN … END``) and firing
+    clause.
+    """
     TRIGGERS[name] = Trigger(
         name,
         table,
@@ -54,18 +58,20 @@ def add_trigger(name: str, table: str, sqlite: str, postgres_body: str, postgres
 
 
 def append_only(table: str) -> None:
-    """Rows of `table` are written once: no update, no delete (invariant 12)."""
+    """Register triggers that reject updates and deletes on `table` (invariant 12)."""
     add_check_trigger(f"{table}_no_update", table, when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
     add_check_trigger(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
 
 
 def never_deleted(table: str) -> None:
-    """Rows of `table` stay."""
+    """Register a trigger that rejects deletes on `table`."""
     add_check_trigger(f"{table}_no_delete", table, when="DELETE", sqlite_if="1=1", postgres_if="TRUE")
 
 
 def enforce_transitions(table: str, machine: Machine) -> None:
-    """`table.state` moves along `machine` only, and starts at its start (invariant 1)."""
+    """Register triggers that allow `table.state` only the initial state and the transitions of `machine` (invariant
+    1).
+    """
     MACHINES[table] = machine
     pairs = ", ".join(f"'{a}>{b}'" for a, b in machine.pairs())
     add_check_trigger(

@@ -11,13 +11,13 @@ from micro_projects.kernel.money import Money
 
 
 class UtcDateTime(sa.types.TypeDecorator[datetime]):
-    """An aware instant, kept as UTC. SQLite gives naive datetimes back; a naive one is refused."""
+    """A timezone-aware datetime stored as UTC. Naive values are rejected."""
 
     impl = sa.DateTime(timezone=True)
     cache_ok = True
 
     def process_bind_param(self, value: datetime | None, dialect: Dialect) -> datetime | None:
-        """To the database, in UTC."""
+        """Convert to UTC for storage. Raises `ValueError` for a naive datetime."""
         if value is None:
             return None
         if value.tzinfo is None:
@@ -26,22 +26,20 @@ class UtcDateTime(sa.types.TypeDecorator[datetime]):
         return utc.replace(tzinfo=None) if dialect.name == "sqlite" else utc
 
     def process_result_value(self, value: datetime | None, dialect: Dialect) -> datetime | None:
-        """From the database, aware."""
+        """Return the stored value as an aware UTC datetime; SQLite returns naive ones."""
         if value is None:
             return None
         return value.replace(tzinfo=UTC) if value.tzinfo is None else value.astimezone(UTC)
 
 
 class MoneyType(sa.types.TypeDecorator[Money]):
-    """Whole fen in a BIGINT."""
+    """`Money` stored as a BIGINT number of fen."""
 
     impl = sa.BigInteger
     cache_ok = True
 
     def process_bind_param(self, value: Money | None, dialect: Dialect) -> int | None:
-        """To the database."""
         return None if value is None else value.fen
 
     def process_result_value(self, value: int | None, dialect: Dialect) -> Money | None:
-        """From the database."""
         return None if value is None else Money(int(value))

@@ -1,4 +1,4 @@
-"""Who acts: a person with the roles they hold now and the rolls they stand on, or the clock."""
+"""The actor of an operation: a person with their current roles and roll entries, or the scheduler."""
 
 from __future__ import annotations
 
@@ -7,7 +7,9 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class Holding:
-    """A role held in a place; `path` is the place's materialised path, such as ``SZ/FT/FT-LH/``."""
+    """A staff role held in an administrative area; `path` is the area's materialised path, such as
+    ``SZ/FT/FT-LH/``.
+    """
 
     role: str
     place_id: int
@@ -25,16 +27,16 @@ class OnRoll:
 
 @dataclass(frozen=True, slots=True)
 class Actor:
-    """Somebody who acts, loaded once per request. `person_id` is None for the clock only."""
+    """The user performing an operation, loaded once per request. `person_id` is None only for the scheduler."""
 
     person_id: int | None
     name: str
     holdings: tuple[Holding, ...] = ()
     rolls: tuple[OnRoll, ...] = ()
     unread: int = field(default=0, compare=False)
-    """Letters not read yet, for the menu."""
+    """Number of unread notifications, for the menu."""
     resting: tuple[Holding, ...] = ()
-    """Offices that grant nothing in this sign-in, for want of its second step. They forbid as much as ever."""
+    """Roles that grant nothing because the session lacks two-step verification. Their restrictions still apply."""
     roles: frozenset[str] = field(init=False)
 
     def __post_init__(self) -> None:
@@ -42,37 +44,37 @@ class Actor:
 
     @property
     def id(self) -> int:
-        """The person's id; the clock has none and must not be asked."""
+        """Return the person's id. Must not be used on the scheduler's actor, which has none."""
         assert self.person_id is not None, "the clock is nobody"
         return self.person_id
 
     @property
     def bound_by(self) -> tuple[Holding, ...]:
-        """All that is held, resting or not: what to ask where somebody is refused because of a role."""
+        """Return all roles, including those in `resting`; use this when a role forbids something."""
         return self.holdings + self.resting
 
     def is_bound_by(self, roles: frozenset[str]) -> bool:
-        """Whether one of `roles` is among `bound_by`, in whatever place."""
+        """Return whether the actor has any of `roles` in any area, including those in `resting`."""
         return any(h.role in roles for h in self.bound_by)
 
     def holds(self, roles: frozenset[str], path: str) -> bool:
-        """Whether one of `roles` is held in the place of `path` or above it."""
+        """Return whether the actor holds any of `roles` in the area at `path` or above it."""
         return any(h.role in roles and path.startswith(h.path) for h in self.holdings)
 
     def roles_in(self, path: str) -> set[str]:
-        """Those held in the place of `path` or above it."""
+        """Return the roles the actor holds in the area at `path` or above it."""
         return {h.role for h in self.holdings if path.startswith(h.path)}
 
     def paths(self, *roles: str) -> list[str]:
-        """Of the places where one of `roles` is held."""
+        """Return the paths of the areas in which the actor holds any of `roles`."""
         return [h.path for h in self.holdings if h.role in roles]
 
     def roll_entry(self, place_id: int) -> int | None:
-        """The person's entry on the roll of the community `place_id`, if there is one."""
+        """Return the id of the person's entry on the roll of the community `place_id`, or None."""
         return next((r.entry_id for r in self.rolls if r.place_id == place_id), None)
 
 
 UNREAD = "unread"
-"""In place of a role, in the statement about whoever is signed in: how many letters wait."""
+"""Pseudo-role that marks the unread notification count in the query that loads the signed-in user."""
 CLOCK_ACTOR = Actor(None, "时钟")
-"""The clock: it may open, close, post, lapse, remind, escalate; it never decides (invariant 11)."""
+"""The scheduler's actor. It may open, close, post, expire, remind and escalate, but never decides (invariant 11)."""

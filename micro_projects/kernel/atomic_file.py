@@ -1,4 +1,4 @@
-"""A small file that must be whole or not there, also after the power went: keys, and what was signed or seen last."""
+"""Crash-safe writing and secure deletion of small files, such as keys and signed checkpoints."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 
 
 def write_atomically(path: Path, body: bytes, mode: int = 0o600) -> None:
-    """Write beside it, onto the disk for good, then put it in place. `mode` holds from the first byte on."""
+    """Replace a file atomically and durably via a synced temporary file, which has `mode` from its creation."""
     fresh = path.with_name(path.name + ".new")
     fresh.unlink(missing_ok=True)
     with os.fdopen(os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
@@ -17,13 +17,13 @@ def write_atomically(path: Path, body: bytes, mode: int = 0o600) -> None:
     fresh.replace(path)
     folder = os.open(path.parent, os.O_RDONLY)
     try:
-        os.fsync(folder)  # the name as well
+        os.fsync(folder)  # persist the directory entry too
     finally:
         os.close(folder)
 
 
 def shred(path: Path) -> None:
-    """Overwrite a file, onto the disk, and remove it for good; nothing when it is gone already."""
+    """Overwrite a file with random bytes and delete it durably. Does nothing if it does not exist."""
     if not path.exists():
         return
     with path.open("r+b") as body:

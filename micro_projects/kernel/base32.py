@@ -1,8 +1,8 @@
-"""Codes that people read, say and type: Crockford's base32 (no I, L, O, U), with a check character. Pure.
+"""Human-readable codes in Crockford's base32 (no I, L, O, U), with a check character.
 
-https://www.crockford.com/base32.html: case and hyphens do not matter, I and L are read as 1, O as 0. The check
-character is the number modulo 37, whose five further signs (``*~$=U``) nobody finds on a telephone: a number is drawn
-again until its check is one of the 32. It finds every wrong character and every two that changed places.
+See https://www.crockford.com/base32.html. Case and hyphens are ignored; I and L read as 1, O as 0. The check
+character is the value modulo 37, which detects any single error or transposition. Its five extra symbols
+(``*~$=U``) are hard to type on a phone, so codes that need one are regenerated.
 """
 
 from __future__ import annotations
@@ -13,27 +13,27 @@ import secrets
 ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 _CHECKS = ALPHABET + "*~$=U"
 _READ_AS = str.maketrans("ILO", "110")
-_HYPHENS = str.maketrans("", "", "-‐‑–—－_.·")  # as keyboards and printed pages have them
+_HYPHENS = str.maketrans("", "", "-‐‑–—－_.·")  # separators that keyboards and printed pages produce
 
 
 def written(number: int, length: int) -> str:
-    """`number` in `length` characters."""
+    """Encode the low bits of `number` as exactly `length` base32 characters."""
     return "".join(ALPHABET[number >> (5 * at) & 31] for at in reversed(range(length)))
 
 
 def normalize_code(typed: str) -> str:
-    """What was typed, as it was made: no spaces, hyphens, small letters; full width, I, L and O as they are read."""
+    """Return a typed code in canonical form: upper-case ASCII without separators, with I and L as 1 and O as 0."""
     half = "".join(chr(ord(c) - 0xFEE0) if "！" <= c <= "～" else c for c in typed)
     return "".join(half.split()).translate(_HYPHENS).upper().translate(_READ_AS)
 
 
 def grouped(code: str, size: int) -> str:
-    """In groups of `size` characters, for reading."""
+    """Split a code into hyphen-separated groups of `size` characters."""
     return "-".join(code[at : at + size] for at in range(0, len(code), size))
 
 
 def check_of(code: str) -> str:
-    """The check character of a plain code; ValueError for a character that is none of ours."""
+    """Return the check character of a normalised code. Raises `ValueError` for a character outside the alphabet."""
     number = 0
     for char in code:
         number = number * 32 + ALPHABET.index(char)
@@ -41,12 +41,14 @@ def check_of(code: str) -> str:
 
 
 def generate_code(length: int) -> str:
-    """A random plain code of `length` characters, the last of them its check: 5 bits for each other, less 0.21."""
+    """Return a random code of `length` characters including the check character, with 5 × (length - 1) - 0.21 bits
+    of entropy.
+    """
     return of_secret(secrets.token_bytes(32), length)
 
 
 def of_secret(secret: bytes, length: int) -> str:
-    """Such a code that is the same for the same secret."""
+    """Derive from `secret` a deterministic code of `length` characters, including the check character."""
     while True:
         secret = hashlib.sha256(secret).digest()
         code = written(int.from_bytes(secret), length - 1)
@@ -55,5 +57,5 @@ def of_secret(secret: bytes, length: int) -> str:
 
 
 def is_valid_code(code: str, length: int) -> bool:
-    """Whether a plain code has `length` characters of ours and its check fits: else it was mistyped."""
+    """Return whether a normalised code has the right length, alphabet and check character."""
     return len(code) == length and set(code) <= set(ALPHABET) and check_of(code[:-1]) == code[-1]

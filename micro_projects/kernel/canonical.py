@@ -1,8 +1,7 @@
-"""Canonical JSON: one value, one string of bytes, so that a hash means the same everywhere.
+"""Canonical JSON: each value has exactly one encoding, so that hashes are reproducible.
 
-RFC 8785 under the narrow profile of the log: ASCII keys; strings already in NFC; integers of at most
-53 bits; booleans, null, lists, dicts; no floats. RFC 8785 sorts keys by UTF-16 code units; for ASCII
-keys that is plain order, so the question never comes up.
+This is RFC 8785 restricted to the public log's profile: ASCII keys, NFC strings, integers of at most 53 bits,
+booleans, null, lists and dicts, but no floats. For ASCII keys, the RFC's UTF-16 order equals Python's.
 """
 
 from __future__ import annotations
@@ -15,30 +14,30 @@ from typing import TypeAlias
 from unicodedata import is_normalized
 
 Value: TypeAlias = "str | int | bool | None | list[Value] | dict[str, Value]"
-"""What the profile can say."""
+"""A value within the profile."""
 
 LARGEST_INT = 2**53 - 1
-"""The largest whole number every JSON reader keeps exactly (RFC 7493 §2.2)."""
+"""The largest integer that every JSON parser represents exactly (RFC 7493 §2.2)."""
 ENTRY_BYTES = 65_535
-"""The longest log entry: its length is a uint16 in the tiles (C2SP tlog-tiles)."""
+"""Maximum size of a log entry, whose length is a uint16 in tiles (C2SP tlog-tiles)."""
 DEEPEST = 64
-"""Levels of lists and dicts: far more than any document of ours, and few enough for any reader's stack."""
+"""Maximum nesting depth: ample for real documents and safe for any parser's stack."""
 _JSON = json.JSONEncoder(ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False)
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
 class NotCanonical(ValueError):  # noqa: N818 - reads as what it says
-    """The value or the bytes are outside the profile: a program's mistake or a forgery, never a person's."""
+    """A value or encoding is outside the profile. This indicates a bug or a forgery, not a user error."""
 
 
 def dump(value: Value) -> bytes:
-    """The canonical form of `value` as UTF-8. Raises NotCanonical; never changes a string to make it fit."""
+    """Encode `value` as canonical UTF-8 JSON. Raises `NotCanonical` rather than normalising anything."""
     _check(value, "$", 0)
     return _JSON.encode(value).encode()
 
 
 def load(data: bytes) -> Value:
-    """The value `data` is the canonical form of. Raises NotCanonical when it is not, to the byte."""
+    """Decode canonical JSON. Raises `NotCanonical` unless `data` is byte for byte the canonical encoding."""
     try:
         value: Value = json.loads(data.decode(), object_pairs_hook=_distinct)
     except NotCanonical:
@@ -51,20 +50,20 @@ def load(data: bytes) -> Value:
 
 
 def dump_entry(value: Value) -> bytes:
-    """`dump` for a log entry: NotCanonical as well past ENTRY_BYTES."""
+    """Encode a log entry like `dump`; also raises `NotCanonical` if it exceeds `ENTRY_BYTES`."""
     data = dump(value)
     _fits(data)
     return data
 
 
 def load_entry(data: bytes) -> Value:
-    """`load` for a log entry: NotCanonical as well past ENTRY_BYTES, before anything is parsed."""
+    """Decode a log entry like `load`; raises `NotCanonical` before parsing if it exceeds `ENTRY_BYTES`."""
     _fits(data)
     return load(data)
 
 
 def sha256_of(value: Value) -> bytes:
-    """The SHA-256 (32 raw bytes) of the canonical form."""
+    """Return the raw SHA-256 digest of the value's canonical encoding."""
     return sha256(dump(value)).digest()
 
 
@@ -80,7 +79,7 @@ def _check(value: object, where: str, depth: int) -> None:
     if isinstance(value, list):
         if {*map(type, value)} == {str} and "".join(
             value
-        ).isascii():  # tens of thousands of codes may be listed
+        ).isascii():  # fast path for lists of tens of thousands of codes
             return
         for place, item in enumerate(value):
             if not _is_ascii(item):
@@ -102,7 +101,7 @@ def _is_ascii(value: object) -> bool:
 def _check_plain(value: object, where: str) -> None:
     if isinstance(value, str):
         _check_string(value, where)
-    elif isinstance(value, int):  # a bool is one as well, and small
+    elif isinstance(value, int):  # includes bool
         if abs(value) > LARGEST_INT:
             raise NotCanonical(f"{where}: a whole number past 2^53-1")
     elif value is not None:
@@ -110,8 +109,8 @@ def _check_plain(value: object, where: str) -> None:
 
 
 def _check_string(value: str, where: str) -> None:
-    # Lone surrogates have no UTF-8; NFC is made where people type (kernel.text), so that what was
-    # hashed is what was said.
+    # Lone surrogates cannot be encoded in UTF-8. Text is normalised on input (kernel.text), never here, so
+    # that the hash covers exactly what was stored.
     if _SURROGATE.search(value):
         raise NotCanonical(f"{where}: half a surrogate pair")
     if not is_normalized("NFC", value):

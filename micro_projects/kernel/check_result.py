@@ -1,4 +1,4 @@
-"""What `doctor` found: which invariant, and what is wrong in words an administrator can act on."""
+"""The result type of ``micro-projects doctor`` checks."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 
 class Finding(NamedTuple):
-    """`check` names the invariant (``1 transitions``); `what` says what is wrong, with codes."""
+    """A failed check: `check` names the invariant (``1 transitions``), and `what` describes the problem."""
 
     check: str
     what: str

@@ -1,7 +1,7 @@
-"""What time it is. Read only where a request or an act begins, and by the clockwork; everything else is told.
+"""Time sources. The time is read at the start of a request, transaction or scheduler pass, and then passed down.
 
-`MICRO_PROJECTS_CLOCK` names a demo clock: an ISO instant to start from (then it runs), or an offset
-such as ``+40d``. Production refuses any.
+`MICRO_PROJECTS_CLOCK` selects a demo clock: an ISO time to run from, or an offset such as ``+40d``. It is not
+allowed in production.
 """
 
 from __future__ import annotations
@@ -15,53 +15,53 @@ from zoneinfo import ZoneInfo
 from micro_projects.kernel import atomic_file
 
 YEARS = range(1900, 2200)
-"""What a date that somebody types may lie in."""
+"""Years accepted in dates that users enter."""
 
 
 class Clock(Protocol):
-    """Anything that tells the time, as an aware UTC instant."""
+    """A source of the current time."""
 
     def now(self) -> datetime:
-        """The present instant."""
+        """Return the current time as an aware UTC datetime."""
         ...
 
 
 class SystemClock:
-    """The machine's clock, moved by `offset`."""
+    """The system clock, shifted by `offset`."""
 
     def __init__(self, offset: timedelta = timedelta()) -> None:
         self.offset = offset
 
     def now(self) -> datetime:
-        """The present instant."""
+        """Return the system time plus the offset, in UTC."""
         return datetime.now(UTC) + self.offset
 
 
 class ManualClock:
-    """Stands still until it is moved: for tests, the demo and the tour. It never goes back by itself."""
+    """A clock that changes only when advanced, for tests, the demo and the tour."""
 
     def __init__(self, at: datetime) -> None:
         self.at = _utc(at)
 
     def now(self) -> datetime:
-        """The instant it stands at."""
+        """Return the time the clock is set to."""
         return self.at
 
     def move_to(self, at: datetime) -> None:
-        """Go to `at`, if that is later than now."""
+        """Advance the clock to `at`; an earlier time is ignored."""
         self.at = max(self.at, _utc(at))
 
     def forward(self, by: timedelta) -> None:
-        """Go `by` further; ValueError for a step back."""
+        """Advance the clock by `by`. Raises `ValueError` if it is negative."""
         if by < timedelta():
             raise ValueError("this clock does not go back")
         self.at += by
 
 
 class KeptClock:
-    """The machine's clock, moved by the seconds a file holds; all processes that read the file live at one time.
+    """The system clock shifted by an offset stored in a file, so that all demo processes agree on the time.
 
-    Without the file it is the machine's clock. Like a manual one it only goes forward.
+    Without the file, the offset is zero.
     """
 
     def __init__(self, file: Path) -> None:
@@ -70,7 +70,7 @@ class KeptClock:
 
     @property
     def offset(self) -> timedelta:
-        """How far it is from the machine's clock."""
+        """Return the offset from the system clock, rereading the file if it has changed."""
         try:
             found = self.file.stat()
         except FileNotFoundError:
@@ -81,39 +81,42 @@ class KeptClock:
         return self._read[1]
 
     def now(self) -> datetime:
-        """The present instant."""
+        """Return the system time plus the stored offset, in UTC."""
         return datetime.now(UTC) + self.offset
 
     at = property(now)
-    """As a manual clock calls it."""
+    """Alias of `now`, matching `ManualClock.at`."""
 
     def set(self, at: datetime) -> None:
-        """It is `at` now, earlier or later: for a story that is loaded or goes on."""
+        """Set the clock to `at`, earlier or later, by storing a new offset; used when loading or resuming a demo."""
         offset = _utc(at) - datetime.now(UTC)
         atomic_file.write_atomically(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
 
     def move_to(self, at: datetime) -> None:
-        """Go to `at`, if that is later than now."""
+        """Advance the clock to `at`; an earlier time is ignored."""
         if at > self.now():
             self.set(at)
 
     def forward(self, by: timedelta) -> None:
-        """Go `by` further."""
+        """Advance the clock by `by`."""
         self.move_to(self.now() + by)
 
 
 def real_time(clock: Clock) -> datetime:
-    """The time that other machines tell: `clock` without what moves it. A manual one stands for theirs too."""
+    """Return the real time, ignoring `clock`'s offset. A manual clock's time is returned as is."""
     return datetime.now(UTC) if isinstance(clock, SystemClock | KeptClock) else clock.now()
 
 
-# Five digits of days are 273 years: further and the calendar itself would end.
+# Five digits of days are 273 years; more could overflow the date range.
 _OFFSET = re.compile(r"([+-])([0-9]{1,5})([dhm])")
 _UNIT = {"d": "days", "h": "hours", "m": "minutes"}
 
 
 def clock_from(setting: str) -> Clock:
-    """The clock a setting names; empty is the machine's own. Raises ValueError on a wrong one."""
+    """Return the clock for a CLOCK setting, or the system clock if it is empty.
+
+    Raises `ValueError` if it is invalid.
+    """
     if not setting:
         return SystemClock()
     if match := _OFFSET.fullmatch(setting):
@@ -123,22 +126,24 @@ def clock_from(setting: str) -> Clock:
 
 
 def _utc(at: datetime) -> datetime:
-    """`at` in UTC. A naive instant would be read in the machine's own zone, whatever that is: ValueError."""
+    """Convert `at` to UTC. Raises `ValueError` if it is naive."""
     if at.tzinfo is None:
         raise ValueError("an instant needs its zone, as in 2026-03-02T09:00+08:00")
     return at.astimezone(UTC)
 
 
 def midnight(day: date, zone: ZoneInfo, later: int = 0) -> datetime:
-    """0:00 local of a day, or of the one `later` days after it: 24:00 of a day is ``later=1``."""
+    """Return local midnight at the start of `day` plus `later` days; ``later=1`` gives the end of `day`."""
     return datetime.combine(day + timedelta(days=later), time.min, zone)
 
 
 def rounded_up(at: datetime, minutes: int = 1) -> datetime:
-    """The first instant from `at` on that is a whole number of so many minutes: pages show no seconds."""
+    """Round `at` up to a multiple of `minutes`, since pages show no seconds."""
     return at + (datetime.fromtimestamp(0, UTC) - at) % timedelta(minutes=minutes)
 
 
 def days_ahead(now: datetime, days: int) -> datetime:
-    """A time to name as so many whole days ahead, with a quarter of an hour or more to spare for typing it."""
+    """Return a default time `days` ahead, with at least 15 minutes added for filling in the form, on a quarter
+    hour.
+    """
     return rounded_up(now + timedelta(days=days, minutes=15), 15)

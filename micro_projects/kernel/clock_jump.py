@@ -1,7 +1,7 @@
-"""Whether the machine's clock can be believed: it is held against another, which only counts and cannot be set.
+"""Detect jumps of the system clock by comparing it with a monotonic clock.
 
-A clock that leaps (set by hand, by a host that wakes a guest, by a wrong time server) would close periods early or
-late, and for good. After each tick both clocks are noted in a file; whoever acts compares them first.
+A jump (set by hand, a resumed VM, a bad time server) would irreversibly close periods at the wrong time. The
+scheduler records both clocks in a file on each pass, and every write compares them first.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ from pathlib import Path
 from typing import NamedTuple
 
 MOST = timedelta(minutes=5)
-"""A smaller difference is believed: clocks are put right by seconds, and periods end at midnight."""
+"""Largest tolerated difference; normal corrections are seconds, and periods end at midnight."""
 _BOOT = Path("/proc/sys/kernel/random/boot_id")
 _COUNTS = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
-"""Goes on while the machine sleeps; on a Mac the other does."""
+"""A monotonic clock that keeps running during suspend (on macOS, CLOCK_MONOTONIC does)."""
 _NOT_SYNCHRONISED = 5
 
 
 class Noted(NamedTuple):
-    """What both clocks said at the same moment; `boot` names the start since when the second counts."""
+    """Simultaneous readings of the wall clock and the monotonic clock, with the boot id."""
 
     at: float
     counted: float
@@ -31,12 +31,15 @@ class Noted(NamedTuple):
 
 
 def counted() -> float:
-    """Seconds since the machine started, whatever its clock is set to."""
+    """Return the monotonic seconds since boot."""
     return time.clock_gettime(_COUNTS)
 
 
 def leap(before: Noted, now: Noted) -> timedelta:
-    """How far the clock went beyond what the other counted. Over a restart only a step back is known."""
+    """Return how far the wall clock jumped between two readings.
+
+    Across a reboot, only backward jumps are detected.
+    """
     went = now.at - before.at
     if before.boot == now.boot and now.counted >= before.counted:
         return timedelta(seconds=went - (now.counted - before.counted))
@@ -44,21 +47,23 @@ def leap(before: Noted, now: Noted) -> timedelta:
 
 
 def is_synchronised() -> bool:
-    """Whether the kernel knows from a time server that its clock is right; setting it by hand ends that."""
+    """Return whether the kernel reports its clock as NTP-synchronised; setting it by hand clears this."""
     try:
         return ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(512)) not in (-1, _NOT_SYNCHRONISED)
     except (AttributeError, OSError):
-        return False  # no Linux
+        return False  # not Linux
 
 
 class Steady:
-    """The two clocks as a file remembers them: all processes of an installation share it."""
+    """Clock jump detector; its last reading is in a file shared by all processes of an installation."""
 
     def __init__(self, file: Path, synchronised: Callable[[], bool] = is_synchronised) -> None:
         self._file, self._synchronised = file, synchronised
 
     def leapt(self, now: datetime) -> timedelta | None:
-        """By how much the clock has leapt and nobody said yet that it is right; None when it is believed."""
+        """Return the size of the jump since the last reading, or None if it is small, the clock is NTP-synchronised
+        or there is no reading.
+        """
         before = self._read()
         if before is None:
             return None
@@ -66,7 +71,7 @@ class Steady:
         return by if abs(by) > MOST and not self._synchronised() else None
 
     def note(self, now: datetime) -> None:
-        """Both clocks belong together: after a tick, or because somebody looked at another clock."""
+        """Record the current readings as trusted: on a scheduler pass, or when an operator confirms the time."""
         beside = self._file.with_name(f"{self._file.name}.{os.getpid()}")
         beside.write_text(" ".join(map(str, _noted(now))), encoding="utf-8")
         beside.replace(self._file)
@@ -76,7 +81,7 @@ class Steady:
             at, count, boot = self._file.read_text(encoding="utf-8").split()
             return Noted(float(at), float(count), boot)
         except (OSError, ValueError):
-            return None  # before the first tick
+            return None  # no reading before the scheduler's first pass
 
 
 def _noted(now: datetime) -> Noted:

@@ -1,4 +1,4 @@
-"""A line of a role's work list (工作台): what to do, where, until when, and what still blocks it."""
+"""Items of a user's task list (待办)."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from datetime import datetime
 from typing import Any
 
 MOST = 100
-"""Of one kind of work a desk lists so many, the most urgent: cut only after all that is not theirs is left out."""
+"""Maximum tasks listed per kind, most urgent first. Apply it after filtering to the user's own tasks."""
 
 
 @dataclass(frozen=True, slots=True)
 class DeskItem:
-    """`what` is a Chinese message id filled with `facts`; `endpoint` and `args` give the address."""
+    """A task: `what` is a Chinese message id filled with `facts`; `endpoint` and `args` give its URL."""
 
     what: str
     endpoint: str
@@ -23,6 +23,6 @@ class DeskItem:
     blocked: tuple[str, ...] = ()
     """Unmet conditions, as message ids."""
     waits: bool = False
-    """Somebody else has to act: told apart from one's own work, and never late here."""
+    """Whether the task waits for someone else; it is then listed separately and never shown as overdue."""
     begins: bool = False
-    """`deadline` is when a meeting begins, at which this is done: it is late only once that day is over."""
+    """Whether `deadline` is the start of a meeting; the task is then overdue only after that day."""

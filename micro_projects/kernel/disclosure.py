@@ -1,4 +1,4 @@
-"""Kinds of disclosure: every entry of the public log is of one that some package listed (``disclosures.KINDS``)."""
+"""Registries for the public log's entry kinds and code labels, which packages declare in ``disclosures.py``."""
 
 from __future__ import annotations
 
@@ -11,30 +11,30 @@ class DisclosureKind:
     """A kind of log entry. Its facts follow ``docs/schemas/<code>.json``."""
 
     code: str
-    """As it stands in the entry: ``round.frozen``."""
+    """The identifier stored in the entry, such as ``round.frozen``."""
     name: str
-    """Message id: what people call it."""
+    """Message id of the display name."""
     says: str
-    """Message id: when it is made and what it holds, in one sentence."""
+    """Message id of a one-sentence description: when it is written and what it contains."""
     act: str
-    """The act of the procedure that makes it."""
+    """The procedural action that writes it."""
     days: str = ""
-    """The rule pack's key for its period or time limit: ``notice_days.D1``; empty when it has none."""
+    """Key of its period or time limit in the cycle rules, such as ``notice_days.D1``; empty if it has none."""
 
 
 class Kinds:
-    """The register of kinds, filled from every package when the application is put together (registry.py)."""
+    """The registry of disclosure kinds, filled at startup by `registry.connect`."""
 
     def __init__(self) -> None:
         self._kinds: dict[str, DisclosureKind] = {}
 
     def register(self, kind: DisclosureKind) -> None:
-        """Let entries of `kind` be made; two different ones of one code are a mistake."""
+        """Register a disclosure kind. Raises `ValueError` if a different one has the same code."""
         if self._kinds.setdefault(kind.code, kind) != kind:
             raise ValueError(f"{kind.code} is registered twice")
 
     def __getitem__(self, code: str) -> DisclosureKind:
-        """The kind of that code; LookupError when no package listed it."""
+        """Return the disclosure kind with this code. Raises `LookupError` if it is not registered."""
         try:
             return self._kinds[code]
         except KeyError:
@@ -44,32 +44,35 @@ class Kinds:
         return code in self._kinds
 
     def __iter__(self) -> Iterator[DisclosureKind]:
-        """Every kind, lowest package first."""
+        """Iterate over the disclosure kinds in registration order."""
         return iter(self._kinds.values())
 
 
 disclosure_kinds = Kinds()
-"""The one register."""
+"""The process-wide registry of disclosure kinds."""
 
 
 class Codes:
-    """What the codes in disclosed facts are called, by the key they stand under; each package brings its own tables.
+    """Display labels for the codes in disclosed facts, by fact key.
 
-    ``state`` holds everywhere, ``objection.state`` only in disclosures whose kind begins with ``objection.``.
+    The key ``state`` applies to all disclosures, ``objection.state`` only to kinds starting with ``objection.``.
     """
 
     def __init__(self) -> None:
         self._words: dict[str, dict[str, str]] = {}
 
     def register(self, key: str, table: Mapping[str, str]) -> None:
-        """Add a table under a key; one code with two words is a mistake, to be told apart by the kind."""
+        """Register labels (code to message id) for a fact key.
+
+        Raises `ValueError` if a code already has a different label.
+        """
         known = self._words.setdefault(key, {})
         for code, word in table.items():
             if known.setdefault(code, word) != word:
                 raise ValueError(f"{key}: {code} is called {known[code]} and {word}")
 
     def word(self, key: str, code: str, kind: str = "") -> str | None:
-        """The message id of a code under a key, in a disclosure of that kind; None when it is no code there."""
+        """Return the label's message id for a code under the fact `key` in a disclosure of `kind`, or None."""
         scoped = f"{kind.partition('.')[0]}.{key}"
         return self._words.get(scoped, {}).get(code) or self._words.get(key, {}).get(code)
 
@@ -82,4 +85,4 @@ class Codes:
 
 
 disclosure_codes = Codes()
-"""The one register of words."""
+"""The process-wide registry of code labels."""

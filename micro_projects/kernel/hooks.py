@@ -24,12 +24,12 @@ class Binding(NamedTuple):
     function: Callable[..., object]
 
     def register(self) -> None:
-        """Put the binding into effect."""
+        """Register the function with its hook or event."""
         self.hook.register(self.kind, self.function)
 
 
 class Declaration(Generic[P, R]):
-    """What hooks and events share: a name and the registered functions."""
+    """Base class of hooks and events: a name and the registered functions."""
 
     def __init__(self, signature: Callable[P, R]) -> None:
         self.name = signature.__name__
@@ -53,7 +53,7 @@ class BaseHook(Declaration[P, R]):
         super().register(kind, function)
 
     def get_implementation(self, kind: str) -> Callable[P, R]:
-        """Raise LookupError if no package has registered one."""
+        """Return the function registered for `kind`. Raises `LookupError` if there is none."""
         if kind not in self.functions:
             raise LookupError(f"nothing implements {self._label(kind)}")
         return self.functions[kind][0]
@@ -70,11 +70,11 @@ class Hook(BaseHook[P, R]):
         return self.get_implementation(NO_KIND)(*args, **kwargs)
 
     def bind(self, function: Callable[P, R]) -> Binding:
-        """Name the implementation, for a package's ``BINDINGS``."""
+        """Return a binding of `function` to this hook, for a package's ``BINDINGS``."""
         return Binding(self, NO_KIND, function)
 
     def is_implemented(self) -> bool:
-        """Whether the hook can be called."""
+        """Return whether an implementation is registered."""
         return NO_KIND in self.functions
 
 
@@ -86,27 +86,27 @@ class KindHook(BaseHook[P, R]):
         return self.get_implementation(kind)(*args, **kwargs)
 
     def bind(self, kind: str, function: Callable[P, R]) -> Binding:
-        """Name the implementation for `kind`, for a package's ``BINDINGS``."""
+        """Return a binding of `function` to this hook for `kind`, for a package's ``BINDINGS``."""
         return Binding(self, kind, function)
 
     def is_implemented(self, kind: str) -> bool:
-        """Whether the hook can be called for `kind`."""
+        """Return whether an implementation is registered for `kind`."""
         return kind in self.functions
 
     def kinds(self) -> list[str]:
-        """The kinds that have an implementation, in order of registration."""
+        """Return the kinds that have an implementation, in order of registration."""
         return list(self.functions)
 
 
 class Event(Declaration[P, R]):
-    """Something that any number of packages listen to."""
+    """An event that any number of packages can subscribe to."""
 
     def emit(self, *args: P.args, **kwargs: P.kwargs) -> list[R]:
         """Call the listeners in order of registration and return their results."""
         return [listener(*args, **kwargs) for listener in self.functions.get(NO_KIND, ())]
 
     def bind(self, listener: Callable[P, R]) -> Binding:
-        """Name a listener, for a package's ``BINDINGS``."""
+        """Return a binding of `listener` to this event, for a package's ``BINDINGS``."""
         return Binding(self, NO_KIND, listener)
 
 
@@ -118,5 +118,5 @@ class KindEvent(Declaration[P, R]):
         return [listener(*args, **kwargs) for listener in self.functions.get(kind, ())]
 
     def bind(self, kind: str, listener: Callable[P, R]) -> Binding:
-        """Name a listener for `kind`, for a package's ``BINDINGS``."""
+        """Return a binding of `listener` to this event for `kind`, for a package's ``BINDINGS``."""
         return Binding(self, kind, listener)

@@ -1,4 +1,4 @@
-"""A web address in its two spellings: as computers exchange it (``xn--…``) and as people read and type it."""
+"""Conversion of internationalised domain names between Unicode and ASCII (``xn--…``)."""
 
 from __future__ import annotations
 
@@ -7,17 +7,17 @@ from urllib.parse import urlsplit, urlunsplit
 
 
 def exchanged(address: str) -> str:
-    """With its domain name in ASCII, as browsers send it. ValueError when it cannot be a domain name."""
+    """Return the URL with its host in IDNA (ASCII) form. Raises `ValueError` if the host is invalid."""
     return _renamed(address, lambda name: name.encode("idna").decode("ascii"))
 
 
 def readable(address: str) -> str:
-    """With its domain name in its own script; unchanged when it has none."""
+    """Return the URL with an IDNA host decoded to Unicode."""
     return _renamed(address, _decoded)
 
 
 def host_of(asked: str) -> str:
-    """The name in a Host header, without port; empty when there is none."""
+    """Return a Host header's host name without the port, or "" if it is invalid."""
     try:
         return urlsplit(f"//{asked}").hostname or ""
     except ValueError:

@@ -1,4 +1,4 @@
-"""Due work (到期事项): what the clock finds in the database and does once."""
+"""Declarations of scheduled jobs. Each package lists its own in ``jobs.JOBS``; `server.scheduler` runs them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 
 @dataclass(frozen=True, slots=True)
 class Due:
-    """One thing to do: a key unique within its job for ever (or per occasion), and since when it was due."""
+    """A due item of a job: a key that is never reused within the job, and the time it became due."""
 
     key: str
     due_at: datetime
@@ -22,23 +22,26 @@ class Due:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A kind of due work: `due(now)` reads what waits (at most three statements), `run` does one inside an act.
+    """A scheduled job: `due(now)` lists its due items (at most three queries) and `run(item, now)` processes one.
 
-    A `Refused` out of `run` leaves the work for the next tick; anything it returns from counts as done.
-    `ahead` does slow reading and figuring before the act begins, so that nobody waits for the lock meanwhile; `run`
-    is then given its answer as well, and must see for itself that it still holds.
-    One that may take minutes says `pause()` now and then.
+    `run` executes in a write transaction. If it raises `Refused`, the item is retried on the next pass; if it
+    returns, the item is done. The other fields are optional.
 
-    `piece` does a short part of what is too much for one act, and says whether there was one. Each is an act of its
-    own, before `ahead` and `run`; none is claimed, so each must find for itself what is left.
+    `ahead(item)` does slow reading or computing before the write lock is taken. Its result is `run`'s third
+    argument, and `run` must check that it is still valid. If it may take minutes, it should call `pause()`
+    regularly.
 
-    `among` is a condition that holds for a row whenever anything is due, or a function that says it once every package
-    is connected; its times are those of `community.journal.waiting`. The clock asks for all kinds of work at once
-    whether there is such a row, and goes into those only where there is.
+    `piece(item, now)` does one short part of work too large for one transaction, and returns whether there was any.
+    Each call has its own transaction, before `ahead` and `run`. Pieces are not recorded, so it must find the
+    remaining work itself.
 
-    `turns_on` is for a `due` that goes through years: it reads, at little cost, what is different whenever something
-    may have become due within the hour: by an act, or at an instant that is no whole hour. Once nothing was due, the
-    clock asks again when that is different, or in the next hour.
+    `among` is an SQL condition that some row satisfies whenever anything is due, or a function that builds it after
+    all hooks are registered. Its time parameters come from `community.journal.waiting`. The scheduler tests all
+    jobs' conditions in one query and skips the jobs without a match.
+
+    `turns_on(now)` is for an expensive `due`. It cheaply returns a value that changes whenever something may have
+    become due within the hour. After `due` finds nothing, it is skipped until that value changes or the next hour
+    begins.
     """
 
     name: str
@@ -51,15 +54,18 @@ class Job:
 
 
 def require_due(still: object) -> None:
-    """In a `run`: refuse unless its own subject still waits. Others may have acted since the clock looked."""
+    """Raise `Refused` unless `still` is true.
+
+    A job's `run` uses this to recheck its item, which may have changed since `due`.
+    """
     require(still, WRONG_STATE)
 
 
 meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", default=None)
-"""What the clock does in a pause; set while it waits for an `ahead`."""
+"""The callback behind `pause`; the scheduler sets it while a job's `ahead` runs."""
 
 
 def pause() -> None:
-    """Let the clock see to its other work; the rows read so far are read again after it. Anywhere else: nothing."""
+    """Let the scheduler run other jobs during a long `ahead`; loaded rows are expired. Does nothing elsewhere."""
     if (other := meanwhile.get()) is not None:
         other()

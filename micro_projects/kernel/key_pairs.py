@@ -1,6 +1,6 @@
-"""Key pairs whose private halves are files of their own, never in the database or its back-ups.
+"""Key pairs whose private keys are stored as files, never in the database or its backups.
 
-A file is named by its public half, so that what is sealed anew never meets an earlier key.
+Each file is named after its public key, so a new pair never collides with an earlier one.
 """
 
 from __future__ import annotations
@@ -14,16 +14,16 @@ from micro_projects.kernel.sealing import PrivateKey
 
 @dataclass(frozen=True, slots=True)
 class KeyPairs:
-    """The private halves of one purpose: a folder that only the program reads."""
+    """A directory of private keys for one purpose, readable only by the application."""
 
     folder: Path
 
     def path(self, public_key: bytes) -> Path:
-        """The file of a private half."""
+        """Return the path of the private key file for `public_key`."""
         return self.folder / f"{public_key.hex()}.key"
 
     def make(self) -> bytes:
-        """Make a pair; the public half. The private one is on disk for good before this returns."""
+        """Generate a key pair, store the private key durably and return the public key."""
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         key = PrivateKey.generate()
         public_key = bytes(key.public_key)
@@ -31,17 +31,17 @@ class KeyPairs:
         return public_key
 
     def private(self, public_key: bytes) -> PrivateKey | None:
-        """The private half; None when it is gone, as after a restored back-up."""
+        """Return the private key for `public_key`, or None if it is gone, as after restoring a backup."""
         try:
             return PrivateKey(self.path(public_key).read_bytes())
         except FileNotFoundError:
             return None
 
     def empty(self) -> bool:
-        """Whether nothing is kept: then nobody need be asked what is running."""
+        """Return whether the directory has no key files."""
         return next(self.folder.glob("*.key*"), None) is None
 
     def left_behind(self, running: set[bytes]) -> list[Path]:
-        """Files that belong to nothing `running`: rolled back, or the power went between the commit and the file."""
+        """Return the key files not belonging to a public key in `running`, left by a rollback or a crash."""
         kept = {self.path(public_key) for public_key in running}
         return [file for file in sorted(self.folder.glob("*.key*")) if file not in kept]

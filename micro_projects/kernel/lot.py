@@ -1,7 +1,7 @@
-"""Public lots (公开抽签): a draw that anyone can repeat from what was disclosed.
+"""Verifiable random draws (公开抽签) that anyone can repeat from the disclosed inputs.
 
-The seed binds three things nobody holds together beforehand: the frozen population, the log's root
-after it was frozen, and a public number named in advance and not yet known (procedure: Lots).
+The seed combines three values that nobody knows together in advance: the frozen population, the log's root after
+the freeze, and a future public number whose source is announced beforehand.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 HASH_BYTES = 32
 LONGEST_NUMBER = 64
-"""Digits of a public number; the longest lottery draw has fewer than twenty."""
+"""Maximum digits of a public number; lottery results have fewer than twenty."""
 
 NOT_DIGITS = Refusal(
     "lot_number_not_digits",
@@ -27,7 +27,7 @@ NOT_DIGITS = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Draw:
-    """What is disclosed of a draw. Hashes are 32 raw bytes; `number` keeps its leading zeros."""
+    """The disclosed inputs and result of a draw. Hashes are 32 raw bytes; `number` keeps its leading zeros."""
 
     population_hash: bytes
     log_root: bytes
@@ -37,9 +37,9 @@ class Draw:
 
 
 def population_hash(codes: Iterable[str]) -> bytes:
-    """SHA-256 of the canonical JSON list of `codes`, sorted by code point (for ASCII codes: by byte).
+    """Return the SHA-256 of the canonical JSON list of `codes`, sorted by code point.
 
-    Raises ValueError when there are none, when one appears twice, or when one is not NFC.
+    Raises `ValueError` if the list is empty, has a duplicate or has a code that is not NFC.
     """
     listed = sorted(codes)
     if not listed:
@@ -50,10 +50,10 @@ def population_hash(codes: Iterable[str]) -> bytes:
 
 
 def seed_of(population: bytes, log_root: bytes, number: str) -> bytes:
-    """SHA-256(population's hash ‖ log root ‖ length of the number, uint16 big-endian ‖ its ASCII digits).
+    """Return the seed: SHA-256(population hash ‖ log root ‖ length of `number` as big-endian uint16 ‖ its ASCII
+    digits).
 
-    The length is written as the log's tiles write an entry's. Refused when `number` is not digits;
-    ValueError when a hash is not 32 bytes.
+    Raises `Refused` (422) if `number` is not 1 to 64 digits, and `ValueError` if a hash is not 32 bytes.
     """
     require(number.isascii() and number.isdigit(), NOT_DIGITS, most=LONGEST_NUMBER)
     require(len(number) <= LONGEST_NUMBER, NOT_DIGITS, most=LONGEST_NUMBER)
@@ -64,12 +64,12 @@ def seed_of(population: bytes, log_root: bytes, number: str) -> bytes:
 
 
 def order_of(seed: bytes, codes: Iterable[str]) -> tuple[str, ...]:
-    """`codes` by ascending SHA-256(seed ‖ code as UTF-8): the first is drawn first."""
+    """Return `codes` in drawing order: ascending SHA-256(seed ‖ UTF-8 code)."""
     return tuple(sorted(codes, key=lambda code: sha256(seed + code.encode()).digest()))
 
 
 def draw(codes: Iterable[str], log_root: bytes, number: str) -> Draw:
-    """Draw all of `codes`; errors as `population_hash` and `seed_of`."""
+    """Draw an order for all of `codes`. Raises the errors of `population_hash` and `seed_of`."""
     listed = list(codes)
     population = population_hash(listed)
     seed = seed_of(population, log_root, number)
@@ -77,9 +77,9 @@ def draw(codes: Iterable[str], log_root: bytes, number: str) -> Draw:
 
 
 def redraw(disclosed: Draw, codes: Iterable[str]) -> bool:
-    """Whether drawing the disclosed population `codes` again gives `disclosed` in every part.
+    """Return whether repeating the draw over `codes` reproduces `disclosed` exactly.
 
-    Never raises on disclosed values, however wrong: they may come from anybody's file.
+    Invalid values give False rather than an exception, as they may come from an untrusted file.
     """
     try:
         return draw(codes, disclosed.log_root, disclosed.number) == disclosed

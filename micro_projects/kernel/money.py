@@ -1,4 +1,4 @@
-"""Money is a whole number of fen (分). A float never becomes money."""
+"""Exact money arithmetic in integer fen (分, 0.01 yuan). Floats are rejected."""
 
 from __future__ import annotations
 
@@ -39,7 +39,10 @@ class Money:
 
     @classmethod
     def parse(cls, typed: str) -> Money:
-        """Read what a person typed, in yuan; refused unless it is exactly an amount, nought or more."""
+        """Parse a non-negative amount typed in yuan, such as ``12,000.50`` or ``1.2万``.
+
+        Raises `Refused` (422) if it is invalid.
+        """
         match = _FORM.fullmatch(typed.strip().translate(_HALF_WIDTH))
         if not match:
             raise Refused(NOT_MONEY, typed=typed[:40])
@@ -51,12 +54,12 @@ class Money:
 
     @classmethod
     def yuan(cls, yuan: int) -> Money:
-        """`yuan` whole yuan."""
+        """Return an amount given in yuan."""
         return cls(yuan * 100)
 
     @classmethod
     def sum(cls, amounts: Iterable[Money]) -> Money:
-        """Their sum; nothing is zero."""
+        """Return the total of `amounts`; zero if there are none."""
         return cls(sum(a.fen for a in amounts))
 
     def __add__(self, other: Money) -> Money:
@@ -77,7 +80,7 @@ class Money:
     @overload
     def __mul__(self, factor: Fraction) -> Money: ...
     def __mul__(self, factor: int | Fraction) -> Money:
-        """A share of it, rounded down to the fen."""
+        """Multiply by an integer or fraction, rounding down to the fen."""
         kind = type(factor)
         if kind is bool or not issubclass(kind, int | Fraction):
             raise TypeError("money is multiplied by whole numbers and fractions only")
@@ -91,11 +94,11 @@ class Money:
         return f"{sign}¥{fen // 100:,}.{fen % 100:02d}"
 
     def about(self) -> str:
-        """In whole yuan, for ranges and estimates: ``¥1,900``."""
+        """Format the amount rounded to the nearest yuan, for estimates: ``¥1,900``."""
         return str(Money((self.fen + 50) // 100 * 100)).removesuffix(".00")
 
     def plain(self) -> str:
-        """For a form field or a CSV cell: ``12000.50``."""
+        """Format the amount without symbol or grouping, for form fields and CSV: ``12000.50``."""
         sign, fen = ("-", -self.fen) if self.fen < 0 else ("", self.fen)
         return f"{sign}{fen // 100}.{fen % 100:02d}"
 

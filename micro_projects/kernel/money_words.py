@@ -1,4 +1,4 @@
-"""Amounts in words (大写), as they stand on receipts and contracts in China: what cannot be misread by a digit."""
+"""Amounts in Chinese financial numerals (大写), as used on receipts and contracts."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ _GROUPS = ("", "万", "亿", "兆")  # zh only
 
 
 def in_words(amount: Money) -> str:
-    """An amount as a receipt in China writes it: ``壹万贰仟元伍角整``."""
+    """Return an amount in Chinese financial numerals, such as ``壹万贰仟元伍角整``."""
     yuan, fen = divmod(amount.fen, 100)
     jiao, rest = divmod(fen, 10)
     said = f"{_whole(yuan)}元" if yuan else ""  # zh only

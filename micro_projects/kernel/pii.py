@@ -1,4 +1,4 @@
-"""Telephone and identity numbers in words that everybody would read."""
+"""Detection of mobile and national ID numbers in text that will be published."""
 
 from __future__ import annotations
 
@@ -14,36 +14,39 @@ HAS_CONTACT = Refusal(
     422,
 )
 RESIDENT_ID = re.compile(r"[0-9]{17}[0-9X]")
-"""A resident identity number as it is kept: narrow, unparted, its letter a capital."""
+"""A national ID number in stored form: ASCII, without separators, with a capital X."""
 _FIGURE = re.compile(r"\d+[XxＸｘ]?")
 _SPACES = re.compile(r"[\s\-‑–—]")
 _NUMBERS = re.compile(
     r"(?<!\d)(?:(?:00)?86)?("
-    r"1[3-9]\d[ -]?\d{4}[ -]?\d{4}"  # a mobile
-    r"|\d{6}(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])\d{3}[\dXx]"  # an identity card
+    r"1[3-9]\d[ -]?\d{4}[ -]?\d{4}"  # mobile number
+    r"|\d{6}(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])\d{3}[\dXx]"  # national ID number
     r")(?!\d)",
     re.ASCII,
 )
 
 
 def bare(text: str) -> str:
-    """A text with narrow digits, and without what is put between those of a number."""
+    """Return the text with half-width digits and without whitespace or dashes."""
     return _SPACES.sub("", normalize("NFKC", text))
 
 
 def numbers(text: str) -> list[str]:
-    """The mobile and identity numbers in a text, however their digits are parted and whatever figure stands beside."""
+    """Return the distinct mobile and national ID numbers in the text, even if split by spaces or dashes."""
     found = _NUMBERS.findall(normalize("NFKC", text)) + _NUMBERS.findall(bare(text))
     return list(dict.fromkeys(map(bare, found)))
 
 
 def without_identity(text: str) -> str:
-    """A text with dots for each identity number in it; longer figures, of an account or an invoice, stay."""
+    """Replace each national ID number in the text with an ellipsis.
+
+    Longer numbers, such as bank accounts, are unchanged.
+    """
     return _FIGURE.sub(lambda one: "……" if RESIDENT_ID.fullmatch(bare(one[0]).upper()) else one[0], text)
 
 
 def require_no_personal_numbers(*texts: str) -> None:
-    """Refused, naming it, when one of these public texts holds such a number."""
+    """Raise `Refused` (422) if any of the texts contains a mobile or national ID number."""
     for text in texts:
         found = numbers(text)
         require(not found, HAS_CONTACT, number=f"{found[0][:3]}…{found[0][-2:]}" if found else "")

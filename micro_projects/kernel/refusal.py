@@ -1,7 +1,7 @@
-"""A refusal (不予办理) is a value: a code, why in plain words, and what to do next.
+"""Business-rule errors. A `Refusal` (不予办理) declares one, and `Refused` is the exception that carries it.
 
-The words are Chinese message ids; `web.errors` translates them. ``N_`` only marks a string for
-extraction, so that the kernel needs no translation library.
+The texts are Chinese message ids that `web.errors` translates. ``N_`` only marks a string for extraction, so the
+kernel needs no translation library.
 """
 
 from __future__ import annotations
@@ -13,13 +13,16 @@ T = TypeVar("T")
 
 
 def N_(text: str) -> str:
-    """Mark `text` (Chinese) for the translation catalogue; returns it unchanged."""
+    """Mark a Chinese message for the translation catalogue and return it unchanged."""
     return text
 
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """Why a rule said no. `why` and `next` may hold ``%(name)s`` places filled when refused."""
+    """A business-rule error: code, reason, next step and HTTP status.
+
+    The texts may have ``%(name)s`` placeholders.
+    """
 
     code: str
     why: str
@@ -28,7 +31,10 @@ class Refusal:
 
 
 class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
-    """Raised by `require`; `web.errors` shows it as a page, the API as problem+json."""
+    """A business rule was violated; `facts` fill the refusal's placeholders.
+
+    `web.errors` renders it as a page or problem JSON.
+    """
 
     def __init__(self, refusal: Refusal, **facts: Any) -> None:
         super().__init__(refusal.code)
@@ -37,13 +43,13 @@ class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
 
 
 def require(condition: object, refusal: Refusal, **facts: Any) -> None:
-    """Go on when `condition` is true; otherwise refuse, with the facts the words need."""
+    """Raise `Refused` with `refusal` and its placeholder values unless `condition` is true."""
     if not condition:
         raise Refused(refusal, **facts)
 
 
 def require_found(value: T | None, refusal: Refusal, **facts: Any) -> T:
-    """`value` when there is one; otherwise refuse."""
+    """Return `value`, or raise `Refused` with `refusal` if it is None."""
     if value is None:
         raise Refused(refusal, **facts)
     return value

@@ -1,4 +1,4 @@
-"""Sealing a small text to a public key, so that every sealed one is equally long: libsodium's sealed box. Pure."""
+"""Fixed-length public-key encryption with libsodium's sealed box."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ _LENGTH_BYTES = 4
 
 
 def seal(public_key: bytes, payload: bytes, size: int) -> bytes:
-    """Pad `payload` to `size` bytes and seal it: whatever it says, it is as long as any other of that size."""
+    """Pad `payload` to `size` bytes and encrypt it, so that its length reveals nothing.
+
+    Raises `ValueError` if it does not fit.
+    """
     space = size - _LENGTH_BYTES - len(payload)
     if space < 0:
         raise ValueError(f"a payload of {len(payload)} bytes in {size}")
@@ -20,7 +23,7 @@ def seal(public_key: bytes, payload: bytes, size: int) -> bytes:
 
 
 def unseal(key: PrivateKey, sealed: bytes) -> bytes:
-    """What was sealed; CryptoError when it was not sealed to this key or was changed."""
+    """Decrypt and unpad the output of `seal`. Raises `CryptoError` for a wrong key or altered data."""
     padded = SealedBox(key).decrypt(sealed)
     length = int.from_bytes(padded[:_LENGTH_BYTES], "big")
     return bytes(padded[_LENGTH_BYTES : _LENGTH_BYTES + length])

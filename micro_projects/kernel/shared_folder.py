@@ -1,4 +1,4 @@
-"""The folder that machines share. Empty, it is new or not mounted: a mark in each machine's HOME tells which."""
+"""Checks on the directory shared by a cluster. A marker in each server's HOME distinguishes unmounted from new."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 
 
 def mounted(shared: str, home: Path) -> Path:
-    """The folder; OSError while the keys that this machine has seen in it are not there."""
+    """Return the shared directory. Raises `OSError` if the keys this server saw there earlier are missing."""
     if not Path(shared, "keys").is_dir() and (mark := _mark(shared, home)).exists():
         raise OSError(
             errno.EIO,
@@ -20,7 +20,9 @@ def mounted(shared: str, home: Path) -> Path:
 
 
 def check_start(shared: str, home: Path) -> None:
-    """OSError where a start would make new keys, though this machine has the district's or has seen them elsewhere."""
+    """Raise `OSError` if starting would generate new keys although this server has, or has seen, the district's
+    keys elsewhere.
+    """
     keys, own = Path(shared or home, "keys"), home / "keys"
     if keys.is_dir():
         return
@@ -38,12 +40,12 @@ def check_start(shared: str, home: Path) -> None:
 
 
 def note_seen(shared: str, home: Path) -> None:
-    """Its keys are there. Whoever may not write to HOME starts all the same."""
+    """Record in HOME that the shared directory had keys. An unwritable HOME is ignored."""
     with suppress(OSError):
         home.mkdir(parents=True, exist_ok=True)
         _mark(shared, home).touch()
 
 
 def _mark(shared: str, home: Path) -> Path:
-    """One for each folder."""
+    """Return the path of the marker file for this shared directory."""
     return home / f"shared_seen_{zlib.crc32(os.fsencode(Path(shared).absolute())):08x}"

@@ -1,4 +1,4 @@
-"""A transition table as data: the states of one kind of subject and the acts that move it."""
+"""Declarative state machines: the states of one kind of subject and the transitions between them."""
 
 from __future__ import annotations
 
@@ -15,12 +15,14 @@ WRONG_STATE = Refusal(
 )
 
 CLOCK = "clock"
-"""The holder of steps that only the clock takes."""
+"""Pseudo-role for transitions made by the scheduler."""
 
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One row of the table: `act`, taken by one of `by` (roles, or `CLOCK`), moves `source` to `target`."""
+    """A transition: the action `act`, by one of the roles `by` (or `CLOCK`), moves `source` to `target` under
+    `rule`.
+    """
 
     source: str
     act: str
@@ -30,17 +32,16 @@ class Step:
 
 
 def step(source: str, act: str, target: str, by: str, rule: str) -> Step:
-    """A row; `by` is a space separated list of roles."""
+    """Return a transition; `by` is a space-separated list of roles."""
     return Step(source, act, target, frozenset(by.split()), rule)
 
 
 class Machine:
-    """The states of one kind; the first step's source is where its life begins.
+    """The state machine of one kind of subject; the first step's source is the initial state.
 
-    `finals` are the states it may rest in for ever; only an appeal or a voided vote leads out of one. A
-    table in which something could get stuck (invariant 14),
-    or a state is misspelt, is refused at import with ValueError. `past` are steps that were taken under earlier
-    rules: nobody takes them now, and what took them is not wrong.
+    `finals` are the terminal states, left only by an appeal or a voided vote. `past` lists transitions of earlier
+    rules, which are no longer allowed but valid in history. Raises `ValueError` if a subject could get stuck
+    (invariant 14) or a state is unreachable.
     """
 
     def __init__(
@@ -63,7 +64,7 @@ class Machine:
             raise ValueError(f"{kind}: {faults}")
 
     def _faults(self) -> dict[str, AbstractSet[str]]:
-        """States that break a promise, by what is wrong with them."""
+        """Return the invalid states (stuck, unreachable, never finishing), grouped by problem."""
         forward = {(s.source, s.target) for s in self.steps}
         backward = {(target, source) for source, target in forward}
         left = {s.source for s in self.steps}
@@ -76,22 +77,25 @@ class Machine:
         }
 
     def target(self, state: str, act: str) -> str:
-        """The state after `act`; refused when the table has no such step."""
+        """Return the state that the action `act` leads to from `state`.
+
+        Raises `Refused` (409) if there is no such transition.
+        """
         targets = self._sources[act]
         require(state in targets, WRONG_STATE, state=state, act=act)
         return targets[state]
 
     def can(self, state: str, act: str) -> bool:
-        """Whether the table has a step `act` from `state`."""
+        """Return whether the action `act` has a transition from `state`."""
         return state in self._sources[act]
 
     def pairs(self) -> Iterator[tuple[str, str]]:
-        """Every (from, to) the table allows, for the database's own trigger."""
+        """Iterate over the allowed (source, target) pairs, for the database trigger."""
         return iter(sorted({(s.source, s.target) for s in self.steps}))
 
 
 def _reached(starts: AbstractSet[str], edges: AbstractSet[tuple[str, str]]) -> set[str]:
-    """Everything the `edges` lead to from `starts`, those included."""
+    """Return the states reachable from `starts` along `edges`, including `starts`."""
     reached: set[str] = set()
     ahead = set(starts)
     while ahead:

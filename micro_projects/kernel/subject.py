@@ -1,4 +1,4 @@
-"""A subject is anything the procedure speaks about: a kind and an id, so that no package imports another."""
+"""Generic references to records (a kind and an id), so that packages can refer to each other's without imports."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ class Subject(NamedTuple):
 
 
 class Described(NamedTuple):
-    """How a subject is shown where another package speaks of it."""
+    """A subject's title and URL, for display by other packages."""
 
     title: str
     url: str

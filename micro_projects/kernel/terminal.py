@@ -1,4 +1,4 @@
-"""Commands on a terminal that does not speak UTF-8: GBK has no ¥ and no ✓, and not every name."""
+"""Output on terminals that are not UTF-8; GBK, for example, lacks ¥, ✓ and some name characters."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import sys
 
 
 def write_anything() -> None:
-    """What the terminal has no sign for is written as JSON would have it, ``\\u2713``: nothing is lost."""
+    """Make stdout write unencodable characters as JSON escapes instead of raising an error."""
     codecs.register_error("as_json", _as_json)
     if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.errors == "strict":
         sys.stdout.reconfigure(errors="as_json")

@@ -1,6 +1,6 @@
-"""What people type, made fit to keep; and what is derived from it: public names, search terms.
+"""Normalisation of user input, masking of names, and search tokenisation.
 
-Text is normalised once, here, when it comes in. After that it is never changed again, because it is hashed.
+Text is normalised once, on input, and never changed afterwards because it is hashed.
 """
 
 from __future__ import annotations
@@ -15,9 +15,9 @@ CJK = (
     "\u2e80-\u2fff\u3005-\u3007\u3041-\u3096\u309d-\u309f\u30a1-\u30fa\u30fc-\u30ff"
     "\u3400-\u4dbf\u4e00-\u9fff\uf900-\ufaff\U00020000-\U0003ffff"
 )
-"""Scripts written without spaces, as a range in a pattern: Chinese characters and kana."""
+"""Regex character ranges of the scripts written without spaces: Chinese characters and kana."""
 
-# Letters that show nothing: a name made of them would look empty.
+# Invisible letters, which would make a name look empty.
 _BLANKS = frozenset("\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0")
 _JOINER = "\u200d"
 _SELECTORS = re.compile("[\ufe00-\ufe0f\U000e0100-\U000e01ef]")
@@ -30,20 +30,22 @@ _BESIDE_DIGITS = re.compile(
 
 
 def normalize_width(typed: str) -> str:
-    """Wide signs as plain ones (NFKC). A power, fraction or circled number beside a digit stays: 10² is not 102."""
+    """Apply NFKC, but preserve superscripts, fractions and circled numbers next to digits, so that 10² does not
+    become 102.
+    """
     parts = _BESIDE_DIGITS.split(typed)
     return "".join(part if place % 2 else normalize("NFKC", part) for place, part in enumerate(parts))
 
 
 def clean_line(typed: str) -> str:
-    """One line: NFC, no control, bidi or zero-width characters, white space collapsed and trimmed."""
+    """Return the text as one NFC line with collapsed whitespace and no control, bidi or zero-width characters."""
     if _ORDINARY.fullmatch(typed):
-        return " ".join(typed.split())  # nothing in it hides or composes: tables have millions of such cells
+        return " ".join(typed.split())  # fast path: imports can have millions of plain cells
     return normalize("NFC", " ".join(_visible(typed).split()))
 
 
 def clean_paragraphs(typed: str) -> str:
-    """Several lines, each as `line`; at most one empty line in a row, none at either end."""
+    """Apply `clean_line` to each line, collapsing runs of blank lines and trimming them at both ends."""
     lines = [clean_line(one) for one in _BREAKS.sub("\n", typed).split("\n")]
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip("\n")
 
@@ -52,7 +54,9 @@ _NOTHING = frozenset({"", "无", "暂无", "没有", "不涉及", "不适用", "
 
 
 def adds_nothing(typed: str | None, *alike: str) -> bool:
-    """Whether it is what people write in a field that does not apply, or one of `alike`; signs do not count."""
+    """Return whether the text is empty, a filler such as 无 or "n/a", or equal to one of `alike`, ignoring
+    punctuation.
+    """
     return _bare(typed or "") in _NOTHING.union(map(_bare, alike))
 
 
@@ -61,17 +65,17 @@ def _bare(typed: str) -> str:
 
 
 def _visible(typed: str) -> str:
-    """`typed` without what hides or reorders other characters; white space stays."""
+    """Remove invisible and reordering characters, preserving whitespace."""
     kept: list[str] = []
     for place, c in enumerate(typed):
         if c.isspace():
             kept.append(c)
         elif c == _JOINER:
-            # Joined emoji are one picture; anywhere else the joiner only hides a difference.
+            # Keep the joiner only within emoji; elsewhere it would hide a difference.
             if _is_picture(typed[place - 1 : place]) and _is_picture(typed[place + 1 : place + 2]):
                 kept.append(c)
         elif _SELECTORS.match(c):
-            # One chooses the form of the character before it; a row of them smuggles hidden text.
+            # One selector picks a glyph variant; a run of them can smuggle hidden text.
             if kept and not kept[-1].isspace() and not _SELECTORS.match(kept[-1]):
                 kept.append(c)
         elif category(c) not in ("Cc", "Cf", "Cs") and c not in _BLANKS:
@@ -99,9 +103,9 @@ _COMPOUND = frozenset(
 
 
 def public_name(name: str) -> str:
-    """A resident's name as the public sees it: ``张三丰`` → ``张**``, ``Anna Lee`` → ``A**``.
+    """Mask a resident's name for publication: ``张三丰`` → ``张**``, ``Anna Lee`` → ``A**``.
 
-    Compound surnames are kept whole where a given name follows. Always two stars: their number tells nothing.
+    Compound surnames are preserved. There are always two stars, to hide the name's length.
     """
     letters = "".join(c for c in clean_line(name) if c.isalnum())
     for size in (4, 2):
@@ -111,12 +115,12 @@ def public_name(name: str) -> str:
 
 
 def is_masked(name: str) -> bool:
-    """Whether it is what `public_name` leaves of a name."""
+    """Return whether a name was masked by `public_name`."""
     return name.endswith("**")
 
 
 def told_apart(names: Sequence[str], marks: Sequence[str]) -> list[str]:
-    """Each name as it is; those that several bear with their marks: ``王伟（第3席）``."""
+    """Return the names, appending the corresponding mark to any that occur more than once: ``王伟（第3席）``."""
     borne = Counter(names)
     return [
         name if borne[name] == 1 else f"{name}（{mark}）" for name, mark in zip(names, marks, strict=True)
@@ -128,10 +132,10 @@ _TERM = re.compile(f"[{CJK}]+|{_WORD}")
 
 
 def bigrams(text: str) -> list[str]:
-    """Search terms in order: overlapping pairs of Chinese characters, whole words of other scripts.
+    """Split text into search terms: overlapping pairs of Chinese characters, and words of other scripts.
 
-    Case, width and compatibility forms are folded. A lone Chinese character stands for itself. Terms hold
-    no white space and no punctuation, so nothing typed reaches an index's query language.
+    Case, width and compatibility forms are folded, and a lone Chinese character is its own term. Terms have no
+    whitespace or punctuation, so input cannot inject query syntax.
     """
     terms: list[str] = []
     for run in _TERM.findall(normalize("NFKC", normalize("NFKC", text).casefold())):

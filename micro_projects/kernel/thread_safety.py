@@ -1,4 +1,4 @@
-"""What the threads of a process must not do side by side."""
+"""Thread-safety helpers."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _parsing = threading.Lock()
 
 
 def made_once(make: Callable[[], T]) -> Callable[[], T]:
-    """`functools.cache` for what takes long: who asks while it is being made waits, and does not make it too."""
+    """Cache a slow function without arguments; concurrent callers wait for the first instead of repeating the work."""
     made: list[T] = []
     making = threading.Lock()
 

@@ -1,7 +1,7 @@
-"""How one text became another, word by word: Chinese as a dictionary parts it, numbers, sums and Latin words whole.
+"""Word-level diff. Chinese is segmented with a dictionary; numbers, amounts and Latin words are single tokens.
 
-Sentences are compared first, then the words of those that changed. The time is bounded: a stretch that would need
-more than its share of steps is shown as replaced, whole.
+Sentences are compared first, then the words of changed sentences. Work is bounded: a span that exceeds its step
+budget is shown as replaced entirely.
 """
 
 from __future__ import annotations
@@ -17,14 +17,14 @@ Kind: TypeAlias = Literal["same", "gone", "new"]
 
 
 class Change(NamedTuple):
-    """A stretch that stayed, was left out, or was put in."""
+    """A span of text that is unchanged, deleted or inserted."""
 
     kind: Kind
     text: str
 
 
 _Pair: TypeAlias = tuple[str, str]
-"""A stretch as (old, new); equal when nothing changed."""
+"""A span as (old, new); the two are equal if it is unchanged."""
 
 _SENTENCE = re.compile("(?<=[\u3002\uff01\uff1f\uff1b\n])|(?<=[.!?;])(?=\\s)")
 _WORD = f"(?:(?![{CJK}])[^\\W_])+"
@@ -35,18 +35,17 @@ _TOKEN = re.compile(
 )
 _NUMERAL = re.compile("([零〇一二三四五六七八九十百千万亿]{2,}元?)")  # zh only
 _STEPS = 120_000
-"""How many steps one comparison may take in all: about a tenth of a second."""
+"""Step budget for one comparison: about a tenth of a second."""
 _ALIKE = 0.3
-"""Sentences that share less than this part of their words are shown as replaced, not woven together."""
+"""Sentences sharing less than this fraction of their words are shown as replaced entirely."""
 _ISLAND = 2
-"""So few characters kept between two larger changes only confuse: they are folded into them."""
+"""Unchanged spans of up to this many characters between two larger changes are merged into them."""
 
 
 def changes(old: str, new: str) -> list[Change]:
-    """How `old` became `new`, what is gone before what is new in its stead.
+    """Return a deterministic diff from `old` to `new`, with each deletion before its replacement.
 
-    The texts `same` and `gone` in order are `old`, those `same` and `new` are `new`. The same two texts always give
-    the same answer.
+    Joining the `same` and `gone` spans gives `old`; joining `same` and `new` gives `new`.
     """
     whole = list(_compared(_SENTENCE.split(old), _SENTENCE.split(new), _STEPS))
     size = 1 + sum(len(a) + len(b) for a, b in whole if a != b)
@@ -57,8 +56,8 @@ def changes(old: str, new: str) -> list[Change]:
 
 
 def words(text: str) -> list[str]:
-    """A text in the pieces it is compared by; joined they are the text."""
-    import rjieba  # its dictionary is read when a text is parted, not when the program starts
+    """Split text into diff tokens, which concatenate to the original."""
+    import rjieba  # imported lazily because its dictionary is slow to load
 
     found: list[str] = []
     for match in _TOKEN.finditer(text):
@@ -78,14 +77,14 @@ def _told(pairs: Iterable[_Pair]) -> Iterator[Change]:
 
 
 def _stretches(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
-    """Neighbours that stayed as one, neighbours that changed as one."""
+    """Merge adjacent unchanged pairs, and adjacent changed pairs."""
     for _, group in groupby((p for p in pairs if any(p)), key=lambda pair: pair[0] == pair[1]):
         stretch = list(group)
         yield "".join(a for a, _ in stretch), "".join(b for _, b in stretch)
 
 
 def _within(old: str, new: str, steps: int) -> list[_Pair]:
-    """The changes inside one changed stretch."""
+    """Diff a changed span by word, or return it as one replacement if too little is shared."""
     if not old or not new:
         return [(old, new)]
     pieces = words(old), words(new)
@@ -95,7 +94,7 @@ def _within(old: str, new: str, steps: int) -> list[_Pair]:
 
 
 def _drawn_together(pairs: Iterable[_Pair]) -> list[_Pair]:
-    """Fold a small island kept between two changes at least as large into them; what is only put in stays apart."""
+    """Merge tiny unchanged spans into the changes around them; pure insertions or deletions stay separate."""
     folded: list[_Pair] = []
     for a, b in _stretches(pairs):
         if len(folded) > 1 and a != b and folded[-1][0] == folded[-1][1]:
@@ -115,7 +114,7 @@ def _drawn_together(pairs: Iterable[_Pair]) -> list[_Pair]:
 
 
 def _compared(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
-    """Stretches of pieces that stayed and that changed, in turn."""
+    """Diff two token sequences and yield (old, new) spans, trimming the common prefix and suffix first."""
     start, ends = 0, (len(old), len(new))
     while start < min(ends) and old[start] == new[start]:
         start += 1
@@ -138,7 +137,7 @@ def _middle(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pai
 
 
 def _kept(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int, int]]:
-    """Which pieces stayed, with the fewest changes (Myers' greedy search); none when that takes too many steps."""
+    """Return the index pairs of a longest common subsequence (Myers' algorithm), or [] if it exceeds `steps`."""
     reach = {1: 0}
     trail: list[dict[int, int]] = []
     for depth in range(len(old) + len(new) + 1):
@@ -158,7 +157,7 @@ def _kept(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int,
 
 
 def _back(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[int, int]]:
-    """The pieces kept on the way that led to the end."""
+    """Backtrack through the search `trail` and return the matching index pairs."""
     kept: list[tuple[int, int]] = []
     x, k = end
     for depth in range(len(trail), 0, -1):

@@ -1,7 +1,7 @@
-"""Back-up and restore: a consistent copy while everything runs; keys are kept apart, by design.
+"""Consistent backup of a running system, and restore. Keys are deliberately not included.
 
-SQLite: its online back-up. PostgreSQL: `pg_dump` in custom format. Stored files are copied after the
-database, so every file the copy names is there.
+SQLite uses its online backup API, PostgreSQL `pg_dump` in custom format. Stored files are copied after the
+database, so every file it references is included.
 """
 
 from __future__ import annotations
@@ -66,14 +66,15 @@ KINDS = (SQLITE, POSTGRES)
 
 
 def back_up(app: Flask, folder: Path) -> None:
-    """Copy database and stored files into `folder`; the database's copy has its name only once all is there.
+    """Copy the database and stored files into `folder`. The database copy gets its final name only on success.
 
-    One that fails gives its room back: the running database may lie on the same disk.
+    A failed backup is cleaned up, because it may share a disk with the live database. Raises `Refused` if the
+    database is empty.
     """
     engine, new = db.engine, not folder.exists()
     require(not migrations.is_empty(engine), NOTHING_THERE)
     if engine.dialect.name == "sqlite":
-        startup.check_database()  # what a move left behind is not the district any more
+        startup.check_database()  # a database that was moved to PostgreSQL is stale
     folder.mkdir(parents=True, exist_ok=True)
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     unfinished = kept.with_name(f"{kept.name}.part")
@@ -82,7 +83,7 @@ def back_up(app: Flask, folder: Path) -> None:
         if engine.dialect.name == "sqlite":
             with closing(_open(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
                 source.backup(target)
-                target.execute("PRAGMA journal_mode=DELETE")  # one file, to be read wherever it is kept
+                target.execute("PRAGMA journal_mode=DELETE")  # a single file, readable on any medium
         else:
             pg_dump.dump(engine, unfinished)
         _copy_files(storage.store(), Folder(folder / "files"), engine)
@@ -95,17 +96,18 @@ def back_up(app: Flask, folder: Path) -> None:
 
 
 def restore(app: Flask, folder: Path) -> Log | None:
-    """Bring a back-up into an empty database and check its log; refused when the target holds anything.
+    """Verify a backup's log, restore it into the empty database and migrate it. Raises `Refused` if either is
+    unsuitable.
 
-    What was withheld since the back-up is withheld again before anything is served, and who could do something
-    twice is told. When the signer remembers more than the back-up holds, a new log begins, and is returned. Unless the
-    files came too, the database stays empty.
+    Redactions made since the backup are reapplied, and `backup_restored` is emitted to warn users who might repeat
+    an action. If the signer has signed more than the backup holds, a successor log is started and returned;
+    otherwise the result is None. The database stays empty if the files cannot be copied.
     """
     engine = db.engine
     kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
     require(kept.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP)
     require(migrations.is_empty(engine), NOT_EMPTY)
-    require(measure_clock_jump(app) is None, CLOCK_LEAPT)  # what follows the copy are acts
+    require(measure_clock_jump(app) is None, CLOCK_LEAPT)  # the steps after the copy need write transactions
     if engine.dialect.name == "sqlite":
         _restore_sqlite(engine, kept)
     else:
@@ -123,14 +125,14 @@ def restore(app: Flask, folder: Path) -> Log | None:
 
 
 def _made_at() -> datetime | None:
-    """The last that the database knows of: what happened later is not in it."""
+    """Return the time of the database's latest audit entry or heartbeat, or None."""
     last = [db.session.scalar(select(func.max(at))) for at in (JournalEntry.at, Heartbeat.seen_at)]
     db.session.rollback()
     return max(filter(None, last), default=None)
 
 
 def say_restored(app: Flask, begun: Log | None) -> None:
-    """Say that it is done, which log began, and what serving it would send."""
+    """Print the restore's outcome: any new log, and a warning if serving would send real messages."""
     click.echo("restored")
     if begun:
         click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
@@ -142,17 +144,17 @@ def say_restored(app: Flask, begun: Log | None) -> None:
 
 
 def say_lost() -> bool:
-    """Say how many files the database names that are not stored; whether the storage never held any."""
+    """Print how many referenced files are missing; return True if some are and the storage looks never used."""
     if lost := queries.lost():
         click.echo(
             f"{len(lost)} of the files that the database names are missing; doctor names them", err=True
         )
-    store = storage.store()  # a folder keeps the shelves of files that are gone
+    store = storage.store()  # a local store retains the subdirectories of deleted files
     return bool(lost) and not any(store.root.glob("??") if isinstance(store, Folder) else store.tokens())
 
 
 def say_newer(folder: Path) -> None:
-    """Say how many stored files the back-up in `folder` knows nothing of, before the clock removes them."""
+    """Warn about stored files unknown to the backup in `folder`, which the scheduler would delete."""
     if newer := queries.unnamed() - set(Folder(folder / "files").tokens()):
         click.echo(
             f"{len(newer)} stored files are not in this back-up, and the clock will remove them. Before you serve: "
@@ -163,9 +165,9 @@ def say_newer(folder: Path) -> None:
 
 
 def say_damaged(store: Store) -> None:
-    """Name the files there that are not what was uploaded, while an older back-up may still have them whole."""
+    """Print a warning for each file in `store` whose hash is wrong, while an older backup may still have it intact."""
     for token, part, whole in queries.named():
-        with suppress(FileNotFoundError):  # lost, or uploaded since it was copied
+        with suppress(FileNotFoundError):  # lost, or uploaded after the copy
             if sha256(store.read(token, part)).digest() != whole:
                 click.echo(
                     f"the file {token}/{part} is damaged; an older back-up may have it whole", err=True
@@ -173,7 +175,7 @@ def say_damaged(store: Store) -> None:
 
 
 def _copy_files(source: Store, target: Store, engine: Engine) -> None:
-    """What they hold, not who may write them: from a read-only medium they would come back read-only."""
+    """Copy stored files without their permissions (the source may be read-only), never overwriting an intact copy."""
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
         copying.copy(source, target, partial(_whole, engine))
         return
@@ -181,7 +183,7 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     while waiting:
         path = waiting.pop()
         one, to = source.root / path, target.root / path
-        with suppress(FileNotFoundError):  # an upload whose act was refused meanwhile
+        with suppress(FileNotFoundError):  # the upload's transaction was rolled back in the meantime
             if one.is_dir():
                 to.mkdir(parents=True, exist_ok=True)
                 waiting += [path / below.name for below in one.iterdir()]
@@ -194,7 +196,9 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
 
 
 def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
-    """The same choice where one side is a bucket."""
+    """Return which of two copies of a file to store: `new` if it repairs `old`, else `old`, with a warning if they
+    differ.
+    """
     if new == old or _mends(engine, token, new, old):
         return new
     click.echo(
@@ -204,7 +208,9 @@ def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> byt
 
 
 def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
-    """A stored file never changes. Its row's hash says which copy is whole; without one, only a cut one is known."""
+    """Return whether `new` should replace `old`: `old` fails the recorded hash, and `new` matches it or extends
+    `old`.
+    """
     with engine.connect() as connection:
         whole = connection.scalar(select(File.sha256).where(File.token == token))
     return whole != sha256(old).digest() and (whole == sha256(new).digest() or new.startswith(old))
@@ -215,10 +221,10 @@ def _restore_files(kept: Path, engine: Engine) -> None:
 
 
 def _go_on(app: Flask) -> Log | None:
-    """A log that holds less than was signed of it is never signed again: a new one says what is lost."""
+    """Start and return a successor log if the restored one is shorter than what was signed; else return None."""
     settings = app.extensions["settings"]
     if not settings.signer:
-        return None  # whoever holds the keys runs `log succeed --restored`
+        return None  # the operator with the keys runs `log succeed --restored`
     return log_succession.after_restore(settings.keys, settings.base_url)
 
 
@@ -227,10 +233,10 @@ def _open(engine: Engine) -> sqlite3.Connection:
 
 
 def _restore_sqlite(engine: Engine, kept: Path) -> None:
-    """Read where it lies, though nothing may be written there."""
+    """Verify a SQLite backup in place, read-only, then copy its files and database."""
     aside = Path(
         f"{kept}-wal"
-    )  # of a database that was copied by hand; the library then wants to write beside it
+    )  # present if the database was copied by hand; SQLite then needs to write beside it
     alone = not aside.exists() or not aside.stat().st_size
     uri = f"file:{quote(str(kept.resolve()))}?mode=ro{'&immutable=1' if alone else ''}"
     copy = create_engine("sqlite://", creator=lambda: sqlite3.connect(uri, uri=True))
@@ -246,7 +252,7 @@ def _restore_sqlite(engine: Engine, kept: Path) -> None:
 
 
 def _restore_postgres(engine: Engine, kept: Path) -> None:
-    """A dump can only be read once it is restored; one that is not whole is taken out again."""
+    """Restore a PostgreSQL dump and then verify it, clearing the database if that fails."""
     try:
         pg_dump.restore(engine, kept)
     except Refused as failed:
@@ -254,7 +260,7 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
             raise
         raise Refused(NOT_WHOLE, what=failed.facts["what"]) from failed
     with engine.begin() as connection:
-        connection.exec_driver_sql("ANALYZE")  # a dump holds nothing of what the server plans by
+        connection.exec_driver_sql("ANALYZE")  # a dump has no planner statistics
     try:
         _check_log(engine)
         _restore_files(kept, engine)

@@ -1,7 +1,7 @@
-"""doctor: settings, schema, disk, clock, and every invariant checked on the data itself.
+"""``micro-projects doctor``: check the settings, schema, disks, clock and data invariants.
 
-Each package brings its own checks (``checks.CHECKS``): functions without arguments that yield findings. They
-read only; nothing is mended here, mending is a public act.
+Each package lists its checks in ``checks.CHECKS``: functions without arguments that yield findings. They never
+repair anything, because corrections must be made publicly.
 """
 
 from __future__ import annotations
@@ -30,7 +30,10 @@ MOST_DRIFT = 60
 
 
 def examine(app: Flask, *, files: bool = False) -> list[Finding]:
-    """Everything that is wrong; nothing, when all is well. With `files`, every stored file is read as well."""
+    """Run all checks and return their findings (empty if healthy).
+
+    With `files`, also verify every stored file's hash.
+    """
     findings = list(_place(app))
     if any(f.check == "schema" for f in findings):
         return findings
@@ -83,7 +86,7 @@ def _place(app: Flask) -> Iterator[Finding]:
 
 
 def _disks(settings: Settings) -> Iterator[Finding]:
-    """Wherever the program writes; what is not there yet is made in the folder above it."""
+    """Yield a finding for each data location (or its nearest existing parent) that is unwritable or low on space."""
     places = [settings.home, settings.common]
     if not settings.storage_url.startswith("s3://"):
         places.append(Path(settings.storage_url).absolute())

@@ -1,4 +1,4 @@
-"""Bringing a database to the newest schema, and writing the next migration from the models."""
+"""Apply Alembic migrations, and generate new ones, including triggers, from the models."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ from micro_projects.paths import top
 
 FOLDER = top() / "migrations"
 TRIES = 100
-"""Each waits half a second for tables that are in use."""
+"""Migration attempts; each waits half a second for table locks."""
 
 
 def config(connection: Connection | None = None) -> Config:
-    """Alembic's configuration for our folder."""
+    """Return the Alembic configuration for the project's migrations, using `connection`."""
     made = Config(str(FOLDER / "alembic.ini"))
     made.set_main_option("script_location", str(FOLDER))
     made.attributes["connection"] = connection
@@ -39,10 +39,9 @@ def config(connection: Connection | None = None) -> Config:
 
 
 def upgrade(engine: Engine, to: str = "head") -> None:
-    """Bring a database up to a revision, while other machines go on serving.
+    """Migrate the database up to revision `to`, holding the write lock while other servers keep serving reads.
 
-    Acts wait meanwhile. For a table that a page is being made from it waits a moment only, since other pages
-    would wait behind it: then the migration is taken back and tried again.
+    It waits only briefly for a table lock, since readers would queue behind it, and then rolls back and retries.
     """
     configure_engine(engine)
     with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else turn(engine, ACTS):
@@ -67,20 +66,20 @@ def _impatiently(connection: Connection) -> None:
 
 
 def _in_use() -> type[Exception]:
-    from psycopg.errors import LockNotAvailable  # not loaded for SQLite
+    from psycopg.errors import LockNotAvailable  # psycopg is not loaded for SQLite
 
     return LockNotAvailable
 
 
 def downgrade(engine: Engine, to: str = "base") -> None:
-    """Take a database back to a revision."""
+    """Migrate the database down to revision `to`."""
     with configure_engine(engine).connect() as connection:
         command.downgrade(config(connection), to)
         connection.commit()
 
 
 def triggers_in(connection: Connection) -> set[str]:
-    """The names of the guards a database holds."""
+    """Return the names of the database's triggers."""
     sql = (
         "SELECT name FROM sqlite_master WHERE type = 'trigger'"
         if connection.dialect.name == "sqlite"
@@ -90,7 +89,7 @@ def triggers_in(connection: Connection) -> set[str]:
 
 
 def differences(connection: Connection) -> list[Any]:
-    """What a migrated database lacks against the models: nothing, when the migrations are whole."""
+    """Return the differences between the database and the models, including triggers; empty if they match."""
     registry.load_models()
     context = MigrationContext.configure(connection, opts=_OPTIONS)
     found: list[Any] = list(api.compare_metadata(context, Base.metadata))
@@ -100,7 +99,7 @@ def differences(connection: Connection) -> list[Any]:
 
 
 def _changed(connection: Connection) -> list[Trigger]:
-    """Guards that a database holds in an older wording. SQLite keeps their text as it was written."""
+    """Return the triggers whose stored SQL differs from the current definition (SQLite only)."""
     if connection.dialect.name != "sqlite":
         return []
     rows = connection.exec_driver_sql("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")
@@ -109,7 +108,7 @@ def _changed(connection: Connection) -> list[Trigger]:
 
 
 def _before(name: str) -> Trigger:
-    """A guard as the migrations so far left it: the last of them that makes it."""
+    """Return a trigger as defined by the latest migration that creates it. Raises `LookupError` if none does."""
     for path in sorted((FOLDER / "versions").glob("[0-9]*.py"), reverse=True):
         made = runpy.run_path(str(path))
         table = dict(made.get("GUARDED", ())).get(name) or dict(made.get("REPLACED", ())).get(name)
@@ -123,7 +122,7 @@ def _before(name: str) -> Trigger:
 
 
 def write(connection: Connection, slug: str) -> Path:
-    """Write the migration that brings the database of `connection` up to the models; returns its file."""
+    """Generate the migration from the connected database's schema to the models, and return its path."""
     registry.load_models()
     context = MigrationContext.configure(connection, opts=_OPTIONS)
     script = api.produce_migrations(context, Base.metadata)
@@ -154,7 +153,7 @@ def write(connection: Connection, slug: str) -> Path:
 
 
 def _remade(operations: ops.UpgradeOps | ops.DowngradeOps | None) -> set[str]:
-    """Tables that SQLite makes anew: for every change but a new column or an index."""
+    """Return the tables that SQLite must recreate: those with any change other than a new column or an index."""
     in_place = (ops.AddColumnOp, ops.CreateIndexOp, ops.DropIndexOp)
     return {
         table.table_name
@@ -164,7 +163,7 @@ def _remade(operations: ops.UpgradeOps | ops.DowngradeOps | None) -> set[str]:
 
 
 def _speaks(trigger: Trigger, remade: set[str]) -> bool:
-    """Whether a guard goes with a table made anew, or names one and so keeps the new one from taking its place."""
+    """Return whether the trigger mentions a recreated table, and so must be dropped and recreated with it."""
     return any(re.search(rf"\b{table}\b", statement) for table in remade for statement in trigger.sqlite)
 
 
@@ -175,7 +174,7 @@ def _code(operations: ops.UpgradeOps | ops.DowngradeOps, context: MigrationConte
 
 
 def _later(operations: ops.UpgradeOps) -> str:
-    """Foreign keys of new tables that point at each other: PostgreSQL gets them once all are there."""
+    """Render the `LATER` list of circular foreign keys, which PostgreSQL gets after all tables exist."""
     lines = [
         f"    ({constraint.name!r}, {table.table_name!r}, {constraint.referred_table.name!r},"
         f" {[c.name for c in constraint.columns]!r}, {[e.column.name for e in constraint.elements]!r}),"
@@ -221,7 +220,7 @@ def _render(kind: str, item: Any, context: Any) -> str | Literal[False]:
 def _same_type(
     context: Any, inspected: Any, column: Any, inspected_type: Any, column_type: Any
 ) -> bool | None:
-    # both are what their impl is; SQLite and PostgreSQL report the impl
+    # Both databases report these custom types as their underlying type, which is not a change.
     return False if isinstance(column_type, UtcDateTime | MoneyType) else None
 
 
@@ -287,12 +286,14 @@ def drop(guards: list[tuple[str, str]]) -> None:
 
 
 def is_empty(engine: Engine) -> bool:
-    """Whether a database has no table yet."""
+    """Return whether the database has no tables."""
     return not inspect(engine).get_table_names()
 
 
 def clear(engine: Engine) -> None:
-    """Take all tables and guards out of a PostgreSQL database; its schema, with its owner and rights, stays."""
+    """Drop all tables and trigger functions from a PostgreSQL database, preserving the schema's owner and
+    privileges.
+    """
     with engine.begin() as connection:
         quoted = connection.dialect.identifier_preparer.quote
         if tables := inspect(connection).get_table_names():
@@ -305,4 +306,4 @@ _OWN_FUNCTIONS = """
 SELECT oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'public'::regnamespace
 AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = pg_proc.oid AND deptype = 'e')
 """
-"""An extension's functions are not ours."""
+"""Lists the public schema's functions, except those of extensions."""

@@ -1,4 +1,4 @@
-"""PostgreSQL's own programs for back-ups, told where the database is as the application is told."""
+"""Run `pg_dump` and `pg_restore` with the application's connection settings."""
 
 from __future__ import annotations
 
@@ -18,16 +18,19 @@ NO_PROGRAM = Refusal(
 )
 FAILED = Refusal("program_failed", N_("%(program)s 没有做成：%(what)s"), N_("请按它说的原因处理，再做一次。"))
 ANYBODY = ("--no-owner", "--no-privileges")
-"""What is restored belongs to whoever restores it, whatever the roles were called where it came from."""
+"""Restored objects belong to the restoring role, whatever the original roles were."""
 
 
 def dump(engine: Engine, file: Path) -> None:
-    """Copy a database into a file, consistent while everything runs."""
+    """Write a consistent dump of the live database to `file`. Raises `Refused` if `pg_dump` is missing or fails."""
     _run("pg_dump", engine, [*ANYBODY, "--format=custom", f"--file={file}"])
 
 
 def restore(engine: Engine, file: Path) -> None:
-    """Bring a dump into an empty database: all of it, or nothing."""
+    """Restore a dump into an empty database in one transaction.
+
+    Raises `Refused` if `pg_restore` is missing or fails.
+    """
     options = {"PGOPTIONS": "-c default_transaction_read_only=off"} if _reads_only(engine) else {}
     _run("pg_restore", engine, [*ANYBODY, "--exit-on-error", "--single-transaction", str(file)], options)
 
@@ -41,7 +44,7 @@ def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, 
     } | _server(engine)
     environment = os.environ | {"PGCLIENTENCODING": "UTF8"} | (options or {})
     if password := known.pop("password", None):
-        environment["PGPASSWORD"] = str(password)  # a command line is read by everybody on the machine
+        environment["PGPASSWORD"] = str(password)  # other users of the host can read a command line
     try:
         subprocess.run(
             [program, f"--dbname={make_conninfo(**known)}", *arguments],
@@ -62,7 +65,10 @@ def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, 
 
 
 def _server(engine: Engine) -> dict[str, Any]:
-    """Of several that are named, the one in use: the programs would take the first, be it a standby that lags."""
+    """Return the host and port in use.
+
+    Given several hosts, `pg_dump` would take the first, even a lagging standby.
+    """
     with engine.connect() as connection:
         driver = connection.connection.driver_connection
         assert driver is not None
@@ -70,6 +76,9 @@ def _server(engine: Engine) -> dict[str, Any]:
 
 
 def _reads_only(engine: Engine) -> bool:
-    """Whether the server would let its programs only read. A pooler takes no options: they are given where needed."""
+    """Return whether transactions default to read-only.
+
+    Poolers reject PGOPTIONS, so it is overridden only if needed.
+    """
     with engine.connect() as connection:
         return connection.exec_driver_sql("SHOW default_transaction_read_only").scalar() == "on"

@@ -1,4 +1,4 @@
-"""The whole schema at once, for throw-away databases in tests; real ones are migrated (migrations/)."""
+"""Schema version checks, and direct schema creation for test databases. Real databases are migrated."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ MIGRATIONS = top() / "migrations" / "versions"
 
 
 def is_newest(engine: Engine) -> bool:
-    """Whether a database stands at the newest migration that this release knows; its number begins the file's name.
+    """Return whether the database is at this release's latest migration or a later one.
 
-    Or at a later one: while machines are renewed one by one, the others go on, and may start anew.
+    A later one is accepted so that old servers can restart during a rolling upgrade.
     """
     return _revision(engine) >= newest()
 
 
 def is_later(engine: Engine) -> bool:
-    """Whether a newer release has migrated it: it may hold what this one does not know."""
+    """Return whether a newer release has migrated the database."""
     return _revision(engine) > newest()
 
 
@@ -37,12 +37,12 @@ def _revision(engine: Engine) -> str:
 
 
 def newest() -> str:
-    """The number of this release's last migration."""
+    """Return the number of this release's latest migration."""
     return max(path.name[:4] for path in MIGRATIONS.glob("[0-9]*.py"))
 
 
 def faults(engine: Engine) -> list[str]:
-    """Why a database cannot be used as the server has it, or its tables not be made."""
+    """Return the reasons why the database cannot be used or migrated; empty if it can."""
     if engine.dialect.name == "sqlite":
         return list(_moved(engine.url.database))
     from micro_projects.db import postgresql
@@ -61,7 +61,7 @@ def _moved(database: str | None) -> Iterator[str]:
 
 
 def create_all(engine: Engine) -> None:
-    """Make every table and trigger in an empty database."""
+    """Create every table and trigger in an empty database, without migrations."""
     registry.load_models()
     Base.metadata.create_all(engine)
     with engine.begin() as connection:

@@ -1,7 +1,7 @@
-"""Moving a running district from SQLite to PostgreSQL: all of it, proved equal, or nothing.
+"""Move a live district from SQLite to PostgreSQL, atomically and with verification.
 
-New tables, rows and their proof are one transaction over there. Meanwhile pages are read here, and whoever would write
-is told that it will take some minutes; once all is written, the old database takes no act any more (`sqlite.leaving`).
+Schema, rows and verification share one PostgreSQL transaction. Meanwhile SQLite serves reads and refuses writes;
+afterwards it refuses writes permanently (`sqlite.leaving`).
 """
 
 from __future__ import annotations
@@ -61,11 +61,11 @@ NOT_MOVED = Refusal(
 
 AT_ONCE = 1000
 LONG = 256
-"""Bytes from which a value is hashed by itself: spelling out a printed sheet takes ten times as long."""
+"""Binary values longer than this are hashed directly; their `repr` would take ten times as long."""
 
 
 class Proved(NamedTuple):
-    """One thing that is equal on both sides, and what it is there."""
+    """A verified item that is equal in both databases: its name, count, and checksum or total."""
 
     what: str
     many: int
@@ -73,7 +73,10 @@ class Proved(NamedTuple):
 
 
 def move(source: Engine, url: str) -> list[Proved]:
-    """Move the database of `source` into the empty one at `url`; what was proved equal, table by table."""
+    """Move the `source` database into the empty one at `url` and return the verified items.
+
+    Raises `Refused` on failure, leaving both unchanged.
+    """
     database = source.url.database
     require(source.dialect.name == "sqlite" and database, NOT_FROM_HERE)
     require(not sqlite.has_moved(database), MOVED_BEFORE)
@@ -81,7 +84,7 @@ def move(source: Engine, url: str) -> list[Proved]:
     require(schema.is_newest(source), NOT_NEWEST)
     require(not schema.is_later(source), NEWER_RELEASE)
     with source.connect() as rows:
-        for fault in sqlite.dangling(rows):  # the new database would say so only after everything is copied
+        for fault in sqlite.dangling(rows):  # PostgreSQL would report this only after the full copy
             require(False, NOT_MOVED, what=fault)
     target = _target(url)
     try:
@@ -110,7 +113,7 @@ def _target(url: str) -> Engine:
 
 
 def _copied(rows: Connection, into: Connection) -> list[Proved]:
-    """Copy everything while the guards over there sleep: each row was judged when it was written."""
+    """Copy and verify all tables, with triggers disabled because each row was validated when first written."""
     tables = [table for _, table in sorted(Base.metadata.tables.items())]
     keys = into.exec_driver_sql(_KEYS).all()
     _each(into, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])
@@ -132,7 +135,10 @@ _KEYS = """
 SELECT conrelid::regclass::text, quote_ident(conname), pg_get_constraintdef(oid)
 FROM pg_constraint WHERE contype = 'f' AND connamespace = 'public'::regnamespace ORDER BY 1, 2
 """
-"""Foreign keys: tables that point at each other can be filled in no order. Made anew, they look at every row."""
+"""Lists the foreign keys.
+
+They are dropped for the copy because some are circular; recreating them checks every row.
+"""
 
 
 def _each(into: Connection, statement: str, named: Sequence[Sequence[str]]) -> None:
@@ -164,13 +170,13 @@ def _read(connection: Connection, table: sa.Table) -> Proved:
 
 
 def _rows(connection: Connection, table: sa.Table) -> Iterator[list[Any]]:
-    """Every row as plain values, the same whichever database it comes from."""
+    """Yield a table's rows as plain values that are identical for both databases."""
     for row in connection.execute(sa.select(table), execution_options={"yield_per": AT_ONCE}):
         yield [value.fen if isinstance(value, Money) else value for value in row]
 
 
 class _Seen:
-    """How many rows, and a sum over the hash of each: equal in whatever order they are read."""
+    """An order-independent table checksum: the row count and the sum of the row hashes."""
 
     def __init__(self, name: str) -> None:
         self.name, self.count, self.sum = name, 0, 0
@@ -187,7 +193,7 @@ class _Seen:
 
 
 def _count_on(into: Connection, table: sa.Table) -> None:
-    """New rows are numbered after those that came."""
+    """Advance the table's id sequence past the copied rows."""
     key = table.autoincrement_column
     if key is not None:
         sequence = sa.func.pg_get_serial_sequence(_quoted(into, table), key.name)
@@ -195,7 +201,7 @@ def _count_on(into: Connection, table: sa.Table) -> None:
 
 
 def _ledger(connection: Connection) -> Iterator[Proved]:
-    """What was moved in all, and what each kind of account holds."""
+    """Yield the total of all ledger entries and the balance of each account kind, for comparison."""
     moved, fen = connection.execute(sa.select(sa.func.count(), sa.func.sum(Posting.amount))).one()
     yield Proved("ledger: moved", moved, str(fen or Money(0)))
     query = sa.select(LedgerAccount.kind, sa.func.count(), sa.func.sum(LedgerAccount.balance))
@@ -204,7 +210,7 @@ def _ledger(connection: Connection) -> Iterator[Proved]:
 
 
 def _logs(connection: Connection) -> Iterator[Proved]:
-    """The root of each log, over its entries themselves."""
+    """Yield each log's Merkle root, recomputed from its entries, for comparison."""
     for key, code in connection.execute(sa.select(Log.id, Log.code).order_by(Log.id)).all():
         entries = sa.select(LogEntry.entry).where(LogEntry.log_id == key).order_by(LogEntry.index)
         leaves = [merkle.leaf_hash(entry) for entry in connection.execute(entries).scalars()]

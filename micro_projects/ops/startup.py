@@ -1,4 +1,4 @@
-"""What every start sees to: that database and storage can hold the district, and stand at the newest schema."""
+"""Startup tasks: check the database, storage and keys, and migrate to the latest schema."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from micro_projects.ops import schema
 from micro_projects.settings import WrongSetting
 
 SERVED = "district_served"
-"""A file in HOME: something other than the demo was served from here, so the demo leaves its keys alone."""
+"""Marker file in HOME: real data was served from here, so the demo must not touch its keys."""
 
 
 def migrate() -> None:
-    """Bring the database up to this release, if it is not, or if that was broken off."""
+    """Check the database and migrate it to this release, resuming an interrupted upgrade."""
     check_database()
     _bring_up()
 
 
 def migrate_to_serve() -> None:
-    """The same for a district that is to be served: not under another's key, by which nothing may be derived."""
+    """Migrate before serving a real district. Raises `WrongSetting` first if the personal data key is wrong."""
     from micro_projects.community.people.checks import require_own_key
 
     check_database()  # before a row is read
@@ -40,27 +40,29 @@ def _bring_up() -> None:
 
 
 def upgrade() -> bool:
-    """To the newest schema; whether `derive` is still to come."""
+    """Apply pending migrations and return whether `derive` still has to run."""
     mark, older = _underived(), not schema.is_newest(db.engine)
-    with suppress(OSError):  # who only migrates may have no data folder to write to
+    with suppress(OSError):  # a migration-only account may have no writable data directory
         mark.parent.mkdir(parents=True, exist_ok=True)
         if older:
             mark.touch()
     if older:
-        from micro_projects.ops import migrations  # Alembic takes its time to load, and is seldom needed
+        from micro_projects.ops import migrations  # Alembic is slow to import and rarely needed
 
         migrations.upgrade(db.engine)
-    return older or os.path.exists(mark)  # pathlib raises where it may not look
+    return older or os.path.exists(mark)  # Path.exists raises on a permission error
 
 
 def _underived() -> Path:
-    """A file that lies in HOME from before an upgrade until all is derived."""
+    """Return the path of the marker file that exists from the start of an upgrade until `derive` finishes."""
     home: Path = current_app.extensions["settings"].home
     return home / "upgrade_begun"
 
 
 def _is_renewed() -> bool:
-    """Whether this is one of several machines, at its first start of a release: an older one wrote until it stopped."""
+    """Return whether a cluster server is starting this release for the first time; old servers may have written
+    since the migration.
+    """
     if not current_app.extensions["settings"].shared:
         return False
     try:
@@ -70,24 +72,24 @@ def _is_renewed() -> bool:
 
 
 def _derived() -> Path:
-    """A file in HOME: the newest migration of the release that derived here last."""
+    """Return the path of the file that records the schema version for which `derive` last ran here."""
     return _underived().with_name("derived")
 
 
 def note_served() -> None:
-    """Leave `SERVED`. Whoever may not write to HOME serves all the same."""
+    """Create the `SERVED` marker file. An unwritable HOME is ignored."""
     with suppress(OSError):
         _underived().with_name(SERVED).touch()
 
 
 def check_database() -> None:
-    """Stop before anything is made in a database that cannot hold it."""
+    """Raise `WrongSetting` if the database is unusable."""
     for fault in schema.faults(db.engine):
         raise WrongSetting(f"MICRO_PROJECTS_DATABASE_URL: {fault}")
 
 
 def check_storage(app: Flask) -> None:
-    """Stop before anybody uploads to a bucket that is not there, or refuses the key."""
+    """Raise `WrongSetting` if the file storage is missing or rejects the credentials."""
     from micro_projects.community.files import stores
 
     settings = app.extensions["settings"]
@@ -96,7 +98,7 @@ def check_storage(app: Flask) -> None:
 
 
 def check_key() -> None:
-    """Say so when the key of personal data is another. It stops nothing: the right one may be lost for good."""
+    """Print a warning if the personal data key is wrong. This is not fatal, as the right one may be lost."""
     from micro_projects.community.people.checks import own_key
 
     for finding in own_key():
@@ -104,9 +106,10 @@ def check_key() -> None:
 
 
 def guard_pages(app: Flask) -> None:
-    """For another's server: no page under a key that opens nobody. It is asked until it does, then never again.
+    """Refuse requests until the personal data key has been verified once; for third-party WSGI servers.
 
-    Not while loading: the database may be away then, and `restore` and `doctor` run under any key.
+    The check is not made at import, because the database may be down and `restore` and `doctor` must run with any
+    key.
     """
     from cryptography.exceptions import InvalidTag
 
@@ -129,11 +132,11 @@ def guard_pages(app: Flask) -> None:
             try:
                 once()
             except WrongSetting as wrong:
-                raise InvalidTag from wrong  # the page of whatever the key does not open
+                raise InvalidTag from wrong  # renders the wrong-key error page
 
 
 def invite(app: Flask) -> None:
-    """A database without a district is founded in the browser, by whoever reads this terminal."""
+    """Print the instructions for initial setup in the browser if the database has no district yet."""
     from micro_projects.founding import opening, queries
 
     if not queries.is_founded():
@@ -142,7 +145,7 @@ def invite(app: Flask) -> None:
 
 
 def derive() -> None:
-    """What is only derived and a migration cannot compute."""
+    """Rebuild the derived data that migrations cannot compute, such as search indexes and missing drafts."""
     from micro_projects.deliberation.council.live import now as live
     from micro_projects.execution.firms import actions as firm_actions
     from micro_projects.execution.funds.statement import closing_actions

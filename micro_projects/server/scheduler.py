@@ -1,8 +1,7 @@
-"""The tick (时钟): finds due work in the database and does each thing once, in order.
+"""The scheduler: each pass (tick) finds the due items of all jobs and runs each once, oldest first.
 
-However long the program was down, missed work is done at the next tick, oldest first, with both times
-recorded. Two ticks at once do nothing twice: the row of `due_work` is the claim, taken in the act's own
-transaction.
+Work missed during downtime is done on the next pass, recording both due and actual times. Concurrent passes are
+safe: each item is claimed by a `due_work` row written in its own transaction.
 """
 
 from __future__ import annotations
@@ -40,10 +39,12 @@ from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_cl
 log = logging.getLogger(__name__)
 MOST_ROUNDS = 1000
 PACE = 5.0
-"""Seconds between two signs of life of a tick that takes long."""
+"""Seconds between heartbeats during a long pass."""
 RELIED_ON = ("cycle.postpone", "notice.holidays", "notice.unposted", "objection.lapse", "notice.gate")
-"""While one of these cannot say what is due, nothing is done: a gate would open early, a draft lapse, or a ballot be
-frozen without what still waits."""
+"""If one of these jobs cannot list its due items, the pass is aborted.
+
+Otherwise a notice period could end early, a draft could lapse, or a ballot could be frozen incomplete.
+"""
 DESTROYING = (
     "files.sweep",
     "procurement.key",
@@ -52,7 +53,7 @@ DESTROYING = (
     "round.give_up_key",
     "round.destroy_key",
 )
-"""These remove or replace files on the database's word, so they wait while it is another's or an older copy."""
+"""Jobs that delete or replace files based on the database. They wait while it may be foreign or an older copy."""
 WAITS = (
     "%s is due and waits: the database has no district, or its log is not known to go on from what was signed; "
     "see micro-projects doctor"
@@ -62,26 +63,26 @@ LEAPT = (
     "or somebody who compared it says that it is right now: micro-projects clock --right"
 )
 Read = dict[Callable[[datetime], object], object]
-"""What kinds of work turn on, read once for all that share it."""
+"""Cache of `Job.turns_on` results within one round, for jobs that share the function."""
 
 
 class Unasked(Exception):  # noqa: N818 - reads as what happened
-    """A kind of work could not say what of it is due; all the others were done."""
+    """A job failed to list its due items; all other jobs were run."""
 
 
 def jobs() -> list[Job]:
-    """Every package's kinds of due work, lowest package first."""
+    """Return the scheduled jobs of all packages, lowest layer first."""
     return [job for module in registry.modules("jobs") for job in module.JOBS]
 
 
 class Beat:
-    """One beat of the clockwork: `work`, unless the machine's clock cannot be believed; the output says so once."""
+    """A callable that runs `work` unless the system clock has jumped, which it logs once."""
 
     def __init__(self, app: Flask, work: Callable[[], None]) -> None:
         self.app, self.work, self.stopped = app, work, False
 
     def __call__(self) -> None:
-        """A failure is no reason to stop: the next beat tries again."""
+        """Run `work` if the clock is trusted. Exceptions are logged, and the next call retries."""
         steady: Steady | None = self.app.extensions.get("steady")
         by = measure_clock_jump(self.app)
         if by is not None and not self.stopped:
@@ -90,7 +91,7 @@ class Beat:
         if self.stopped:
             return
         if steady:
-            with suppress(OSError):  # a full disk: the note before serves as well
+            with suppress(OSError):  # on a full disk, the previous reading is good enough
                 steady.note(self.app.extensions["clock"].now())
         try:
             self.work()
@@ -99,8 +100,8 @@ class Beat:
 
 
 def run(beat: Callable[[], None], seconds: float, stop: Event) -> None:
-    """`beat` at once and every few `seconds`, never two together, until `stop` is set."""
-    from apscheduler.schedulers.background import BackgroundScheduler  # `serve` alone needs it
+    """Call `beat` immediately and then every `seconds`, never concurrently, until `stop` is set."""
+    from apscheduler.schedulers.background import BackgroundScheduler  # only `serve` needs it
 
     scheduler = BackgroundScheduler(timezone=UTC)
     job = scheduler.add_job(
@@ -119,17 +120,17 @@ def run(beat: Callable[[], None], seconds: float, stop: Event) -> None:
 
 
 def keep_pace(job: Any, seconds: float) -> None:
-    """The scheduler reckons by the machine's time: when that is set back it would wait for as long."""
+    """Reschedule the APScheduler `job` to run now if the system clock was set back, which would otherwise delay it."""
     now_ = datetime.now(UTC)
     if job.next_run_time > now_ + timedelta(seconds=2 * seconds):
         job.modify(next_run_time=now_)
 
 
 def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PACE) -> int:
-    """Do all that is due; how many things were done. What one thing makes due is done in the same tick.
+    """Run all due items, including those that become due as a result, and return how many were done.
 
-    Refused while the machine's clock cannot be believed. However long it takes, `alive` is called about every `pace`
-    seconds; as often, one thing that takes long pauses for all work of other kinds. `Unasked` comes at its end.
+    About every `pace` seconds, `alive` is called and a slow item may pause for other jobs. Raises `Refused` (503)
+    after a clock jump, and `Unasked` at the end if a job failed to list its items.
     """
     require(measure_clock_jump(app) is None, CLOCK_LEAPT)
     going = _Going(app, alive, pace)
@@ -140,7 +141,10 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
 
 
 def by_hand(app: Flask) -> int:
-    """A tick of the command line. Where no page was seen of late it asks for one, and notes an outage first."""
+    """Run one pass from the CLI and return the number of items done.
+
+    If uptime is in doubt, first probe the server and record any outage.
+    """
     with app.app_context():
         in_doubt = uptime_actions.in_doubt(now())
     if in_doubt:
@@ -152,7 +156,7 @@ def by_hand(app: Flask) -> int:
 
 @dataclass(slots=True)
 class _Going:
-    """A tick under way; one within a pause is `without` the kind of work that pauses."""
+    """The state of a running pass. A pass nested in a pause skips the paused job, named by `without`."""
 
     app: Flask
     alive: Callable[[], None]
@@ -163,7 +167,7 @@ class _Going:
     unasked: dict[str, Exception] = field(default_factory=dict)
 
     def show_life(self) -> bool:
-        """Whether it was time to."""
+        """Call `alive` if `pace` seconds have passed, and return whether it was called."""
         if time.monotonic() - self.seen < self.pace:
             return False
         db.session.rollback()
@@ -172,7 +176,7 @@ class _Going:
         return True
 
     def pause(self, job: Job) -> None:
-        """Where it is time to, all that is due of other kinds."""
+        """Run a nested pass for the jobs other than `job`, if `pace` seconds have passed."""
         if self.show_life() and not self.without and measure_clock_jump(self.app) is None:
             self.done += _tick(_Going(self.app, self.alive, self.pace, job.name, unasked=self.unasked))
             self.seen = time.monotonic()
@@ -182,8 +186,8 @@ _going: ContextVar[_Going] = ContextVar("tick")
 
 
 def _tick(going: _Going) -> int:
-    left: set[tuple[str, Due]] = set()  # what was put off meanwhile is due anew, since another time
-    until: dict[str, datetime] = {}  # what is due "now" and was left may come under a new key in each round
+    left: set[tuple[str, Due]] = set()  # items not done in this pass; a new due time makes a new item
+    until: dict[str, datetime] = {}  # an item due "now" could return with a new key in every round
     with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
             at = now()
@@ -194,7 +198,7 @@ def _tick(going: _Going) -> int:
                 break
             for due, job in waiting:
                 if due.due_at > waiting[0][0].due_at:
-                    break  # what was just done may have made something due before it
+                    break  # the last item may have made an earlier one due
                 before, done = going.done, _do(job, due)
                 paused = going.done > before
                 going.done += done
@@ -204,7 +208,7 @@ def _tick(going: _Going) -> int:
                         until[job.name] = at
                 going.show_life()
                 if paused:
-                    break  # some of what waited was done meanwhile
+                    break  # a nested pass ran, so the list is stale
     return going.done
 
 
@@ -235,7 +239,7 @@ def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
 
 
 def _must_wait(job: Job) -> bool:
-    """Whether it would destroy on the word of a database that may be another's; the output says so once."""
+    """Return whether a destructive job must wait because the database may not match the signed log; warns once."""
     said: set[str] = current_app.extensions.setdefault("waits_for_log", set())
     if job.name not in DESTROYING or succession.is_own(current_app.extensions["settings"]):
         said.discard(job.name)
@@ -247,7 +251,9 @@ def _must_wait(job: Job) -> bool:
 
 
 def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
-    """What is due of one kind; nothing, without asking, while all is as it was when there was nothing."""
+    """Return a job's due items, skipping the query if none were due and neither its `turns_on` value nor the hour
+    changed.
+    """
     if job.turns_on is None:
         return list(job.due(at))
     read = {} if read is None else read
@@ -262,7 +268,7 @@ def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
 
 
 def awake() -> list[Job]:
-    """The kinds of work of which anything may be due, whatever the time: one statement finds the others."""
+    """Return the jobs that may have due items, ruling out the others with one query over their `among` conditions."""
     told, question, names = _among(db.engine.dialect.name)
     at = now()
     there = db.session.execute(question, {name: waiting.value(name, at) for name in names}).one()
@@ -272,7 +278,10 @@ def awake() -> list[Job]:
 
 @cache
 def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
-    """The states are written into the statement: so SQLite takes a tenth of the time, and its partial indexes."""
+    """Compile the jobs' `among` conditions into one query; return the jobs, the query and its parameter names.
+
+    Constants are inlined so that SQLite uses its partial indexes, which is ten times faster.
+    """
     asked = [(job, _there(job)) for job in jobs() if job.among is not None]
     asked.sort(key=lambda pair: _turn(pair[1]))
     question = select(*(one.label(f"j{n}") for n, (_, one) in enumerate(asked)))
@@ -287,9 +296,10 @@ def _there(job: Job) -> Exists:
 
 
 def _turn(there: Exists) -> tuple[bool, bool, int]:
-    """Those with inner questions first: those that go through all open cycles, and the shortest, before the others.
+    """Return a condition's sort key: those with subqueries first, and among them those on cycles, then the
+    shortest.
 
-    SQLite opens an inner question's tables for each row, and then goes through all open ones.
+    SQLite reopens a subquery's tables for each row, which is slower the more cursors are already open.
     """
     parts = set(visitors.iterate(there))
     questions = sum(isinstance(one, Select) for one in parts)
@@ -334,7 +344,7 @@ def _one_piece(job: Job, due: Due) -> bool:
 
 
 class _Claimed(Exception):  # noqa: N818 - an answer, not an error
-    """Another process took this work first."""
+    """Another process claimed this item first."""
 
 
 def _claim(work: DueWork) -> None:
@@ -346,5 +356,5 @@ def _claim(work: DueWork) -> None:
 
 
 def done_work(job: str) -> list[DueWork]:
-    """What was done of a kind, oldest first."""
+    """Return the completion records of a job, oldest first."""
     return list(db.session.scalars(select(DueWork).where(DueWork.job == job).order_by(DueWork.done_at)))

@@ -1,4 +1,4 @@
-"""`serve`: web workers, scheduler and signer, forked from one application, started and stopped together."""
+"""``micro-projects serve``: fork and supervise the web workers, scheduler, signer and message sender."""
 
 from __future__ import annotations
 
@@ -34,14 +34,14 @@ from micro_projects.web.pdf import compiler
 
 THREADS = 6
 THREADS_POSTGRESQL = 12
-"""There a thread waits for the server at every statement; who wait together have their ballots written together."""
+"""More threads than for SQLite, since each waits on the network; this also enlarges ballot group commits."""
 TICK_SECONDS = 5
-"""Between two ticks: what is due counts from its own instant, however late the tick; each asks a hundred questions."""
+"""Seconds between scheduler passes. Items take effect from their own due time, however late the pass."""
 SHARED_MEMORY = Path("/dev/shm")  # nosec B108
 HEAD_START = 1.0
-"""Seconds for the first page."""
+"""Seconds that background processes wait, so that the first page is served sooner."""
 GARBAGE = (10_000, 10, 100)
-"""When garbage is looked for. A page makes thousands of objects; looking through all stops a worker for 0.2 s."""
+"""Garbage collection thresholds. A page creates thousands of objects, and a full collection takes 0.2 s."""
 MAX_REQUESTS = 50_000
 """Requests after which a worker is replaced, which returns fragmented memory to the system."""
 PATIENCE = 20
@@ -49,11 +49,10 @@ PATIENCE = 20
 
 
 def serve(app: Flask) -> int:
-    """Run until told to stop; when a child dies the others are stopped. Returns the exit code.
+    """Run the child processes until a signal arrives or one dies, then stop them all and return the exit code.
 
-    2, with one line, when others may read the keys of the log.
-
-    Forked, not started anew: the application is loaded once, which is most of a start's time.
+    Returns 2 without starting if the log's keys are readable by others. Children are forked so that the application
+    is loaded only once.
     """
     settings: Settings = app.extensions["settings"]
     if settings.signer and (exposed := log_keys.exposed(settings.keys)):
@@ -64,9 +63,10 @@ def serve(app: Flask) -> int:
     gc.freeze()
     gc.set_threshold(*GARBAGE)
     with app.app_context():
-        redaction_keeping.carry_out(settings.common)  # a database put back by hand shows nothing of it either
+        # reapply redactions, in case the database was restored by hand
+        redaction_keeping.carry_out(settings.common)
         db.session.remove()
-        db.engine.dispose()  # no connection crosses a fork
+        db.engine.dispose()  # connections must not be shared across a fork
     children = {_fork(lambda: _web(app, settings)), _fork(lambda: _a_little_later(_clockwork, app))}
     if settings.signer:
         children.add(_fork(lambda: _a_little_later(signer, app)))
@@ -123,7 +123,7 @@ def _run(work: Callable[[], None]) -> NoReturn:
 
 
 def _die_with_parent() -> None:
-    """Linux only: a parent that is killed takes its children along, so that the next start finds its port free."""
+    """Ask Linux to terminate this process when its parent dies, so that the port is freed. Does nothing elsewhere."""
     try:
         ctypes.CDLL(None).prctl(1, signal.SIGTERM)
     except (AttributeError, OSError):
@@ -131,24 +131,24 @@ def _die_with_parent() -> None:
 
 
 class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
-    """Gunicorn around the loaded application."""
+    """Gunicorn, embedded to serve the already loaded application."""
 
     def __init__(self, app: Flask, options: dict[str, Any]) -> None:
         self.app, self.given = app, options
         super().__init__()
 
     def load_config(self) -> None:
-        """Our settings, nothing from files or the command line."""
+        """Apply the given options, ignoring Gunicorn's files and command line."""
         for name, value in self.given.items():
             self.cfg.set(name, value)
 
     def load(self) -> Flask:
-        """What each worker serves."""
+        """Return the WSGI application."""
         return self.app
 
 
 def _load_dictionaries() -> None:
-    """Load them before forking: the processes share the memory, and no transaction waits for the first use."""
+    """Load the text dictionaries before forking, so that processes share them and no transaction waits for them."""
     weights("路灯", "")  # zh only
     initials("路灯")  # zh only
 
@@ -160,11 +160,14 @@ def _web(app: Flask, settings: Settings) -> None:
         "workers": settings.workers,
         "threads": threads(settings.database_url),
         "worker_class": "gthread",
-        "max_requests": MAX_REQUESTS if settings.workers > 1 else 0,  # a lone worker has no stand-in
+        # recycling the only worker would interrupt service
+        "max_requests": MAX_REQUESTS if settings.workers > 1 else 0,
         "max_requests_jitter": MAX_REQUESTS // 2 if settings.workers > 1 else 0,
-        "limit_request_line": 8190,  # as nginx: signing in names the page before, with its Chinese words
+        # nginx's limit; sign-in URLs embed the previous URL, often with encoded Chinese
+        "limit_request_line": 8190,
         "loglevel": "warning",
-        "control_socket_disable": True,  # it would lie in the account's home, the same for every installation
+        # its default path would be shared by all installations of this account
+        "control_socket_disable": True,
     }
     if os.access(SHARED_MEMORY, os.W_OK):
         options["worker_tmp_dir"] = str(SHARED_MEMORY)
@@ -172,12 +175,12 @@ def _web(app: Flask, settings: Settings) -> None:
 
 
 def threads(database_url: str) -> int:
-    """How many requests a worker answers at a time."""
+    """Return the number of threads per web worker for this database."""
     return THREADS if database_url.startswith("sqlite") else THREADS_POSTGRESQL
 
 
 def _addresses(settings: Settings) -> list[str]:
-    """This machine asks itself whether pages are served; whoever stands in front may be another."""
+    """Return the addresses to bind: LISTEN plus loopback, which the uptime check uses."""
     told = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
     if not told:
         return ["127.0.0.1"]
@@ -185,7 +188,7 @@ def _addresses(settings: Settings) -> list[str]:
 
 
 def _holds_loopback(listen: str) -> bool:
-    """Whether 127.0.0.1 is served by it, and so cannot be bound beside it."""
+    """Return whether binding `listen` already covers 127.0.0.1."""
     address = ip_address(listen)
     if address.version == 6 and address.is_unspecified:
         with socket.socket(socket.AF_INET6) as one:
@@ -205,16 +208,16 @@ def _greeting(settings: Settings) -> str:
 
 
 def _a_little_later(work: Callable[[Flask], None], app: Flask) -> None:
-    """Whoever starts it waits for the first page: until that is there, nothing else needs the machine."""
+    """Run `work` after `HEAD_START` seconds, unless the process is stopped first."""
     if not _told_to_stop().wait(HEAD_START):
         work(app)
 
 
 def _clockwork(app: Flask) -> None:
-    """The clock's own process: a tick at once, then every few seconds, never two together.
+    """Run the scheduler process until it is stopped.
 
-    It looks whether pages are served first, so that no gate opens before an outage is known. Of several machines one at
-    a time does what is due.
+    Each pass first checks that pages are served, so that no notice period ends before an outage is recorded. In a
+    cluster, an advisory lock lets one server run jobs at a time.
     """
     from micro_projects.community.people.roll import carrying
     from micro_projects.disclosure.sheets.making import make_due
@@ -237,7 +240,7 @@ def _clockwork(app: Flask) -> None:
                     tick(app, Beat(app, partial(alive, keep_turn)))
                 except Unasked:
                     make_due(app)
-                    raise  # no mark: /readyz tells
+                    raise  # skip the marker, so that /readyz reports the failure
                 make_due(app)
         mark.touch()
 
@@ -248,19 +251,19 @@ def _clockwork(app: Flask) -> None:
 
 
 def _messenger(app: Flask) -> None:
-    """Sends messages, where a channel is set: apart from the clock, because others' servers may be slow."""
+    """Run the message sender until stopped. It is separate from the scheduler because providers may be slow."""
     from micro_projects.community.delivery import sending
 
     sending.run(app, _told_to_stop())
 
 
 def signer(app: Flask) -> None:
-    """The signer's own process, until it is told to stop: it ends between two passes, never within one."""
+    """Run the log signer until stopped; it exits only between passes."""
     signing.run_signer(app, _told_to_stop())
 
 
 def _told_to_stop() -> threading.Event:
     stop = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stop.set())
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent tells us
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent sends SIGTERM instead
     return stop

@@ -1,4 +1,9 @@
-"""One way in for every table that people bring: a spreadsheet, a text file or pasted rows (docs/tables.md)."""
+"""Parsing of imported tables: spreadsheets, text files and pasted rows.
+
+Declare the expected columns as a `Table` (`columns.py`), load the file with `read_workbook` (`workbook.py`), and
+get rows and errors from `read` (`reading.py`, the file to read first). `kinds.py` parses cells; `writing.py`
+exports.
+"""
 
 from micro_projects.tables.columns import Column, Kind, Table
 from micro_projects.tables.reading import Note, Read, read

@@ -1,4 +1,4 @@
-"""What a table should hold: its columns, by what people call them, and what their cells are."""
+"""Declarations of import tables: columns, their accepted headings and their cell types."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ _OTHER_UNITS = (
     "|[十百千]?[万亿]?(?:[港美欧日韩澳加]元|港[币幣]|美金|英镑|澳门[元币]|新?台币)|HKD|USD|EUR|MOP)"  # zh only
 )
 MONEY_UNIT = f"(?:[万千]?元|{_OTHER_UNITS})"  # zh only
-"""What a table may say that its amounts are in, whether or not that is read."""
+"""Regex for the money units a table may declare, supported or not."""
 _OTHER_UNIT = re.compile(
     rf"(?:[(（\[【/／]|单位[:：]?)\s*(?:人民币)?({_OTHER_UNITS})\s*(?:[)）\]】/／,，]|$)"  # zh only
 )
 _LIMIT = re.compile(
     r"(?:(?<![\dm.])(?!20\d\d\s)\d[\d.]*|[一二两三四五六七八九十])[\s十百千]*[万千]元?"  # zh only
 )
-"""Any sum; a year before the unit is none, nor is the 2 of m2."""
+"""Matches an amount such as 5万元, but not a year before the unit or the 2 of m2."""
 _ASIDE = re.compile(
     rf"[(\[【〔{{].*?[)\]】〕}}]|/(?:人民币)?{MONEY_UNIT}(?=$|[(\[【])|[\s*＊★·:：、_/\-]"  # zh only
 )
@@ -31,27 +31,27 @@ _ASIDE = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class ColumnFormat:
-    """How the file writes a column."""
+    """How a column appears in the imported file."""
 
     heading: str
     typed: bool = False
-    """Whether the file tells texts from numbers, so that a text is as it was typed."""
+    """Whether the file format distinguishes text from numbers, so that text cells are exactly as typed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """What the cells of a column are: `read` gives the value, or raises `Wrong`; `blank` stands for an empty cell."""
+    """A cell type: `read` parses a cell or raises `CellError`; `blank` is the value of an empty cell."""
 
     read: Callable[[Value, ColumnFormat], Any]
     blank: Any = ""
     merges: bool = True
-    """Whether a merged cell holds for each of its rows; an amount does not."""
+    """Whether a merged cell's value applies to each of its rows (false for amounts)."""
     words: Mapping[Any, str] = field(default_factory=dict)
-    """What a value is called where people look at it, when that is another word."""
+    """Display labels for parsed values."""
 
 
 class CellError(Exception):
-    """A cell that cannot be what its column says, and why (a Chinese message with %(column)s and %(typed)s)."""
+    """A cell is invalid for its column; `why` is a Chinese message with %(column)s and %(typed)s placeholders."""
 
     def __init__(self, why: str, typed: object = "", **facts: object) -> None:
         super().__init__(why)
@@ -61,9 +61,9 @@ class CellError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Column:
-    """A column: `key` is its name in code, `heading` the sample's, `aliases` what else people call it, surest first.
+    """An expected column: `key` names it in code, `heading` in the template, and `aliases` lists other headings.
 
-    Aliases may be one text with spaces between them.
+    Aliases are ordered best match first and may be one space-separated string.
     """
 
     key: str
@@ -71,31 +71,31 @@ class Column:
     kind: Kind
     aliases: tuple[str, ...] | str = ()
     required: bool = False
-    """The heading must be there and no cell empty."""
+    """Whether the heading must be present and every cell filled."""
     may_be_empty: bool = False
-    """For a required column: its cells may be empty all the same."""
+    """For a required column: allow empty cells."""
 
     @property
     def headings(self) -> tuple[str, ...]:
-        """All that people call it, the surest first."""
+        """Return the template heading followed by its aliases, best match first."""
         others = self.aliases.split() if isinstance(self.aliases, str) else self.aliases
         return (self.heading, *others)
 
 
 @dataclass(frozen=True)
 class Table:
-    """A kind of table. `sheets` are names of the sheet it is on, where a workbook holds several tables."""
+    """The schema of an import table. `sheets` lists the sheet names to prefer in a workbook with several."""
 
     columns: tuple[Column, ...]
     sheets: tuple[str, ...] = ()
     most: int = 200_000
-    """Rows; more are refused."""
+    """Maximum number of rows."""
     strict: bool = False
-    """A filled cell under an unknown heading is a fault, not only a note."""
+    """Whether data under an unknown heading rejects the file instead of adding a note."""
 
     @cached_property
     def names(self) -> dict[str, tuple[str, int]]:
-        """Every heading as `plain` makes it: its column's key, and how sure it is (0 the surest)."""
+        """Map each normalised heading to its column key and rank (0 is the best match)."""
         return {
             normalize_heading(name): (column.key, rank)
             for column in reversed(self.columns)
@@ -104,38 +104,40 @@ class Table:
 
     @cached_property
     def by_key(self) -> dict[str, Column]:
-        """The columns by their key."""
         return {column.key: column for column in self.columns}
 
     @property
     def headings(self) -> dict[str, tuple[str, ...]]:
-        """What people call each column, by its key."""
+        """Return the accepted headings by column key."""
         return {column.key: column.headings for column in self.columns}
 
     @property
     def needed(self) -> tuple[str, ...]:
-        """The keys of the columns that must be there."""
+        """Return the keys of the required columns."""
         return tuple(column.key for column in self.columns if column.required)
 
     @property
     def sample(self) -> str:
-        """An empty table with the right headings, as CSV."""
+        """Return a CSV template containing only the heading row."""
         return ",".join(column.heading for column in self.columns) + "\r\n"
 
 
 def other_unit(heading: str) -> str:
-    """The unit or currency that a heading names and amounts are not read in; what they are paid for is none."""
+    """Return the unsupported unit or currency named in a heading, or "".
+
+    The denominator of a unit price is ignored.
+    """
     found = _OTHER_UNIT.search(re.sub("(?<=元)[/／].*", "", heading))  # zh only
     return found[1] if found else ""
 
 
 def without_limit(heading: str) -> str:
-    """A heading without a limit that it names (5万元以下): that is not its unit."""  # zh only
+    """Remove a limit such as 5万元 from a heading, so that it is not mistaken for the column's unit."""  # zh only
     return _LIMIT.sub("", heading)
 
 
 def normalize_heading(heading: object) -> str:
-    """A heading without what only decorates it: spaces within, stars, brackets, units."""
+    """Return a heading case-folded and without spaces, punctuation, bracketed text or units; "" if it is not text."""
     if not isinstance(heading, str):
         return ""
     return _ASIDE.sub("", normalize("NFKC", heading)).casefold().replace("帐", "账")  # zh only

@@ -1,4 +1,4 @@
-"""Tables kept as text: which encoding, which mark between cells, where a row ends."""
+"""Parsing of delimited text (CSV, TSV): encoding detection, delimiter detection and row splitting."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 MARKS = ",\t;，；|"  # zh only
 SEEN_FIRST = 60
-"""Lines that show how the rest is cut."""
+"""Number of leading lines used to detect the delimiter."""
 
 NOT_TEXT = Refusal(
     "not_csv",
@@ -33,7 +33,7 @@ _FORMULA_TEXT = re.compile(r'="([^"]*)"')
 
 
 def decoded(data: bytes) -> str:
-    """A file's text: UTF-16 (marked or not), UTF-8 or GB18030; refused when it is none."""
+    """Decode a file as UTF-16 (with or without BOM), UTF-8 or GB18030. Raises `Refused` (422) if it is not text."""
     for encoding in _encodings(data):
         try:
             text = data.decode(encoding).replace("\0", "")
@@ -49,13 +49,15 @@ def _encodings(data: bytes) -> tuple[str, ...]:
         return ("utf-16",)
     start = data[:4096]
     low, high = start[1::2].count(0), start[::2].count(0)
-    if len(start) < 50 * max(low, high) > 100 * min(low, high):  # fewer only fill up a cell
+    if len(start) < 50 * max(low, high) > 100 * min(low, high):  # a few NULs are only cell padding
         return ("utf-16-le",) if low > high else ("utf-16-be",)
     return ("utf-8-sig", "gb18030") if len(start) >= 4 * start.count(0) else ()
 
 
 def marks(text: str) -> list[str]:
-    """What may stand between the cells, the most frequent first; a file of one column has none."""
+    """Return the candidate delimiters, most frequent first: only the declared one after ``sep=``, a comma if none
+    occurs.
+    """
     said = _SAYS.match(text)
     if said:
         return [said[1]]
@@ -64,7 +66,10 @@ def marks(text: str) -> list[str]:
 
 
 def cut(text: str, mark: str) -> list[list[str]]:
-    """Every row, also the empty ones, so that they are counted as a spreadsheet counts them."""
+    """Split text into rows at the delimiter `mark`, keeping empty rows so that row numbers match a spreadsheet's.
+
+    Raises `Refused` (422) for an unclosed quote.
+    """
     said = _SAYS.match(text)
     return list(_rows(text[said.end() :] if said else text, mark))
 
@@ -84,6 +89,6 @@ def _rows(text: str, mark: str) -> Iterator[list[str]]:
 
 
 def _plain(cell: str) -> str:
-    """``="0012"`` is how some programs keep a spreadsheet from changing a number: a text, as after an apostrophe."""
+    """Convert ``="0012"``, which exporters use to mark a number as text, to ``'0012``."""
     match = _FORMULA_TEXT.fullmatch(cell.strip())
     return f"'{match[1]}" if match else cell

@@ -1,4 +1,4 @@
-"""Where a table's headings stand: below titles, in one line or two, on whichever sheet."""
+"""Locate a table's heading row, which may be below titles, span two rows, or be on any sheet."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ from micro_projects.tables.columns import MONEY_UNIT, Table, normalize_heading, 
 from micro_projects.tables.workbook import Sheet, Value, Workbook
 
 WITHIN = 40
-"""Rows above or among which the headings are looked for."""
+"""Number of leading rows searched for headings."""
 _NUMBER = re.compile(r"[0-9]{3}")
 _MONEY = re.compile(MONEY_UNIT)
 _OWN_UNIT = re.compile("[万元]")  # zh only
 _UNIT_OF_ALL = re.compile(
     rf"单位\s*[:：为(（]\s*(?:\w{{1,4}}[、，]\s*)*?(?:人民币)?({MONEY_UNIT})(?:人民币)?"  # zh only
-    r"(?!\w|[)）][ :：]*[\d.,]+(?!\S))"  # no name that goes on, no label of one figure
+    # not the start of a longer name, and not the label of a single figure
+    r"(?!\w|[)）][ :：]*[\d.,]+(?!\S))"
 )
 _UNIT_OF_GROUP = re.compile(rf"[(（/]\s*(?:人民币)?({MONEY_UNIT})\s*[)）]?$")  # zh only
 _FIGURE = re.compile(r"[\d.,]+")
@@ -37,7 +38,7 @@ _UNIT = re.compile(
     re.IGNORECASE,
 )
 NUMBERED = frozenset("序号 序 no no. 行号 编号".split())  # zh only
-"""Columns that only count the rows."""
+"""Headings of row-number columns."""
 
 NO_COLUMN = Refusal(
     "no_column",
@@ -61,20 +62,25 @@ SEVERAL_SHEETS = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Headings:
-    """Where the columns are. `written` are all headings by their place, known or not."""
+    """A located heading row. `places` maps column keys to indexes; `written` maps indexes to all headings, known or
+    not.
+    """
 
     sheet: Sheet
     first: int
     below: int
-    """The first row after them, counted from 0."""
+    """Zero-based index of the first row after the headings."""
     places: Mapping[str, int]
     written: Mapping[int, str]
     twice: tuple[tuple[int, int], ...] = ()
-    """Two places with the same heading."""
+    """Pairs of column indexes that have the same heading."""
 
 
 def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
-    """The one place with all required headings; refused when there is none or more than one."""
+    """Locate the row that has all required headings; `told` maps headings to column keys chosen by the user.
+
+    Raises `Refused` (422) if no sheet or several sheets match.
+    """
     names = table.names | {normalize_heading(heading): (key, -1) for heading, key in told.items()}
     required = {column.key for column in table.columns if column.required}
     best: Headings | None = None
@@ -94,14 +100,14 @@ def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
 
 
 def is_units(row: Sequence[Value]) -> bool:
-    """Whether a line below the headings only says units, or which columns must be filled."""
+    """Return whether a row contains only units or hints such as 必填 (required)."""
     filled = [cell.strip() for cell in row if isinstance(cell, str) and cell.strip()]
     empty = sum(1 for cell in row if cell == "" or (isinstance(cell, str) and not cell.strip()))
     return bool(filled) and len(filled) + empty == len(row) and all(map(_UNIT.fullmatch, filled))
 
 
 def _with_units(found: Headings) -> Headings:
-    """With the line of units that may follow: 元 and 万元 belong to the headings."""  # zh only
+    """Merge a following row of units, if any, into the headings, appending money units such as 万元."""  # zh only
     if found.below >= len(found.sheet.rows) or not is_units(found.sheet.rows[found.below]):
         return found
     units = found.sheet.rows[found.below]
@@ -113,13 +119,16 @@ def _with_units(found: Headings) -> Headings:
 
 
 def with_unit(found: Headings, place: int) -> str:
-    """A heading with the unit of its amounts: its own, else that of the cell over it, else that of the whole table."""
+    """Return the heading of column `place` with its money unit: its own, else the group heading's, else the
+    table's.
+    """
     name, rows = found.written[place], found.sheet.rows[: found.below]
     above = rows[:-2] if is_units(rows[-1]) else rows[:-1]
     if _OWN_UNIT.search(without_limit(name)) or other_unit(name) or not above:
         return name
     over = next(filter(None, (_text(above[-1], at) for at in range(place, -1, -1))), "")
-    if any(_FIGURE.fullmatch(str(cell)) for cell in above[-1]):  # a label with its own amount
+    # a label with its own amount, not a group heading
+    if any(_FIGURE.fullmatch(str(cell)) for cell in above[-1]):
         over = ""
     notes = "\n".join(" ".join(map(str, row)) for row in reversed(above))
     unit = _UNIT_OF_GROUP.search(over) or _UNIT_OF_ALL.search(notes)
@@ -127,7 +136,9 @@ def with_unit(found: Headings, place: int) -> str:
 
 
 def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
-    """Whether nothing in a heading, below it or above it names another unit; a limit (5万元) is none."""  # zh only
+    """Return whether the column headed at (`row`, `place`) is in yuan, that is, no other unit is named in or near
+    the heading.
+    """  # zh only
     found = _with_units(Headings(sheet, row, row + 1, {}, {place: _text(sheet.rows[row], place)}))
     heading = with_unit(found, place)
     return not other_unit(heading) and not _NOT_YUAN.search(without_limit(heading))
@@ -138,7 +149,7 @@ def _below(found: Headings) -> Iterable[Sequence[Value]]:
 
 
 def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
-    """The sheets with a name of the table's; all when none has one."""
+    """Return the sheets whose names are in `table.sheets`, or all sheets if none is."""
     names = {normalize_heading(name) for name in table.sheets}
     return tuple(sheet for sheet in sheets if normalize_heading(sheet.name) in names) or sheets
 
@@ -167,14 +178,14 @@ def _missing(table: Table, required: set[str], best: Headings | None) -> Refused
 
 
 def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) -> Headings | None:
-    """The first row with all that is required; else the one that says most."""
+    """Return the sheet's first heading row with all required columns, else the best partial match, else None."""
     best: Headings | None = None
     for at in range(min(WITHIN, len(sheet.rows))):
         found = _one(sheet, at, names)
         two = _two(sheet, at, names)
         alone = 0 if _of_others(sheet, at) else len(found.places)
         if two and len(two.places) > max(alone, len(_one(sheet, at + 1, names).places)):
-            found = two  # and no title above headings that stand in one line
+            found = two  # two rows match more columns than either alone, so the upper one is not just a title
         if found.places and (best is None or len(found.places) > len(best.places)):
             best = found
         if best and required <= best.places.keys():
@@ -191,7 +202,10 @@ def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
 
 
 def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
-    """Two lines read as one: what stands above several columns belongs to each of them."""
+    """Read rows `at` and `at + 1` as a two-row heading, or return None if they cannot be one.
+
+    An upper cell applies to all the columns it spans.
+    """
     if at + 1 >= len(sheet.rows):
         return None
     above, below = sheet.rows[at], sheet.rows[at + 1]
@@ -210,7 +224,10 @@ def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
 
 
 def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
-    """In a list of people, the names and numbers that line `at` says are somebody else's: known by both lines only."""
+    """Return combined headings, by column index, for personal data that row `at` attributes to another person.
+
+    For example, a spouse's name must not be matched as the resident's own.
+    """
     if not 0 <= at < len(sheet.rows) - 1:
         return {}
     above, below = sheet.rows[at], sheet.rows[at + 1]
@@ -236,7 +253,7 @@ def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
 
 
 def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
-    """A line with a number or a colon; or one that names a contact, over headings that need no second line."""
+    """Return whether `above` is a sender or contact line rather than the upper half of a two-row heading."""
     if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):
         return True
     filled = [place for place in range(len(above)) if _text(above, place)]
@@ -265,7 +282,9 @@ def _placed(
     cells: Mapping[int, tuple[str, ...]],
     names: Mapping[str, tuple[str, int]],
 ) -> Headings:
-    """Each column at its surest heading."""
+    """Match candidate headings to columns, choosing the best-ranked heading for each column and recording
+    duplicates.
+    """
     ranks: dict[str, tuple[int, int]] = {}
     twice: list[tuple[int, int]] = []
     written: dict[int, str] = {}

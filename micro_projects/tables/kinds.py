@@ -1,6 +1,6 @@
-"""What cells hold, read the same everywhere; what a spreadsheet spoilt is named as that, never guessed back.
+"""Cell parsers shared by all imports. Values that a spreadsheet corrupted are reported, never guessed.
 
-Text files do not tell whether a number was typed as text. There, an apostrophe before it says that it was.
+Text files do not record whether a number was entered as text; a leading apostrophe marks it as text.
 """
 
 from __future__ import annotations
@@ -61,10 +61,10 @@ _DATE = re.compile(
 _FURTHER_DAY = re.compile(
     r"\D*[-–—至到~〜、]\s*\d|.*\D(?:(?:19|20)\d\d[-/.]\d|\d+[月日号])"  # zh only
 )
-"""Behind a day, where a time or a weekday may stand."""
+"""Matches a second date after the first, where only a time or weekday is allowed."""
 _YEAR_LAST = re.compile(r"\d{1,2}\s*[-/.]\s*\d{1,2}\s*[-/.]\s*(?:\d{4}|\d{2})")
 _COUNTED = re.compile(r"[34]\d{4}(?:\.0+)?")
-"""A day as a spreadsheet keeps it: so many since 1900, from 1982 to 2036."""
+"""Matches a spreadsheet serial date (days since 1900) from 1982 to 2036."""
 _LIKE_DATE = re.compile(
     r"\d{1,2}月\d{1,2}日|\d{4}年\d{1,2}月(?:\d{1,2}日)?|(?:19|20)\d\d[-/]\d{1,2}[-/]\d{1,2}"  # zh only
     r"|(?:\d{1,4}-)?(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(?:-\d{1,4})?",
@@ -72,7 +72,7 @@ _LIKE_DATE = re.compile(
 )
 _SUM = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]+))?")
 _TWO_NUMBERS = re.compile(r"\d(?:\s*[\r\n]\s*|\d{3}\s+|\s+(?!\d{3}(?!\d)))\d")
-"""Digits that stand apart otherwise than thousands do."""
+"""Matches digits separated by whitespace that is not a thousands separator."""
 _CHINESE_GAP = re.compile(f"(?<=[{text.CJK}]) (?=[{text.CJK}])")
 _KNOWN_REMARK = re.compile(r"\s*[(（](?:户主|本人)[)）]\s*$")  # zh only
 _NAME = re.compile(r"[^\W\d_]([^\W\d_]|[ ·•.\-'’]){0,38}[^\W\d_]|[^\W\d_]")
@@ -80,7 +80,7 @@ _WAN = 10_000
 
 
 def compact(value: Value) -> str:
-    """A cell without spaces and with half-width signs; numbers as they are written."""
+    """Return a cell as half-width text without whitespace; integral floats lose their ``.0``."""
     if isinstance(value, float) and value.is_integer():
         return str(int(value))
     if isinstance(value, str) and value.isascii():
@@ -89,17 +89,20 @@ def compact(value: Value) -> str:
 
 
 def says_none(typed: str) -> bool:
-    """Whether a text is what people write where there is nothing to write."""
+    """Return whether the text is a placeholder for "no value", such as 无, ``-`` or ``n/a``."""
     return typed.casefold() in _NONE
 
 
 def is_like_date(typed: str) -> bool:
-    """Whether a text looks like what a spreadsheet makes of ``1-10`` or ``3/7``."""
+    """Return whether the text looks like a date that a spreadsheet auto-converted from ``1-10`` or ``3/7``."""
     return _LIKE_DATE.fullmatch(typed) is not None
 
 
 def _as_text(value: Value, written: ColumnFormat) -> tuple[str, bool]:
-    """A number that is a name: its signs, and whether they surely are what was typed."""
+    """Return an identifier cell as text, and whether it was certainly stored as text.
+
+    Raises `CellError` if a spreadsheet turned it into a date or scientific notation.
+    """
     if isinstance(value, date):
         raise CellError(BECAME_DATE, _day_words(value))
     if isinstance(value, int | float) and abs(value) >= 1e15:
@@ -132,7 +135,9 @@ def _identity(value: Value, written: ColumnFormat) -> str:
 
 
 def telephone(typed: str) -> str:
-    """A number as it is kept: a mobile's eleven digits, an area code with a dash; empty when it is none."""
+    """Normalise a phone number (11 digits for a mobile, a dash after a landline's area code); return "" if it is
+    invalid.
+    """
     bare = typed.removesuffix(".0")
     digits = re.sub(r"[\-()]", "", bare)
     mobile, landline = _MOBILE.fullmatch(digits), _LANDLINE.fullmatch(digits)
@@ -174,7 +179,9 @@ def _day(value: Value, _: ColumnFormat) -> date:
 
 
 def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
-    """Why a text is no date: day and month could be exchanged, a spreadsheet's count of days, or neither."""
+    """Choose the error for an invalid date: `which` if day and month are ambiguous, `counted` for a serial date,
+    else `other`.
+    """
     return which if _YEAR_LAST.fullmatch(typed) else counted if _COUNTED.fullmatch(typed) else other
 
 
@@ -183,7 +190,10 @@ def _day_or(words: frozenset[str], value: Value, written: ColumnFormat) -> date 
 
 
 def money(value: Value, heading: str = "") -> Money | None:
-    """An amount, perhaps below zero; in the unit that the cell names, or else its heading; None for a dash."""
+    """Parse a possibly negative amount in the unit named by the cell, else by `heading`.
+
+    Returns None for a dash; raises `CellError` if it is invalid.
+    """
     typed = compact(value)
     if typed in ("-", "--"):
         return None
@@ -210,7 +220,10 @@ def _require_one(value: Value, why: str) -> None:
 
 
 def _scale(typed: str, heading: str) -> int:
-    """A cell's own unit goes before its heading's; what an amount is paid for (元/万块) is none."""  # zh only
+    """Return the multiplier to yuan from the cell's unit, else the heading's.
+
+    Raises `CellError` for an unsupported unit.
+    """  # zh only
     if other := other_unit(heading):
         raise CellError(OTHER_UNIT, other)
     if typed.endswith(("万", "元")):  # zh only
@@ -282,9 +295,9 @@ def _folded(word: Value, without: str) -> str:
 
 
 def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> Kind:
-    """One of several words; `choices` gives the value of each, and its first word is shown to choose from.
+    """Return a cell type that maps the words in `choices` to their values, ignoring the characters in `without`.
 
-    `without` are characters that people write or leave out.
+    The first word for each value is its display label.
     """
     shown: dict[Any, str] = {}
     for word, chosen in choices.items():
@@ -294,12 +307,12 @@ def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> 
 
 
 def day_or(*words: str) -> Kind:
-    """A date, or one of the words for none."""
+    """Return a cell type for a date, where any of `words` means None."""
     return Kind(partial(_day_or, frozenset(words)), None)
 
 
 def checked(read: Callable[[str], Any], blank: Any = "") -> Kind:
-    """A text that `read` turns into the value; it raises `Wrong`."""
+    """Return a cell type that passes the cleaned text to `read`, which may raise `CellError`."""
     return Kind(lambda value, written: read(_text(value, written)), blank)
 
 

@@ -1,4 +1,4 @@
-"""Web pages and XML that programs of banks and offices call ``.xls``: their tables as sheets."""
+"""Parsing of HTML and SpreadsheetML tables, which banks and agencies often export as ``.xls``."""
 
 from __future__ import annotations
 
@@ -26,13 +26,16 @@ _ROWS, _CELLS = ("tr", "row", "ss:row"), ("td", "th", "cell", "ss:cell")
 
 
 def is_one(text: str) -> bool:
-    """Whether a text is marked up."""
+    """Return whether the text is HTML or SpreadsheetML."""
     start = text[:1000].lstrip("\ufeff")
     return _START.match(start) is not None or (start.startswith("<") and _WITHIN.search(start) is not None)
 
 
 def sheets(text: str) -> tuple[Sheet, ...]:
-    """Each table with something in it."""
+    """Return each non-empty table in the markup as a sheet.
+
+    Raises `Refused` if there is none (422) or it is too big (413).
+    """
     reader = _Tables()
     reader.feed(text)
     reader.close()
@@ -45,11 +48,11 @@ class _Table(NamedTuple):
     rows: list[list[Value]]
     merged: list[Merged]
     spanned: dict[int, int]
-    """Column → the last row that a cell above reaches into."""
+    """Maps a column index to the last row covered by a rowspan from above."""
 
 
 class _Tables(HTMLParser):
-    """Collects rows of the innermost table; a cell over several rows or columns leaves the others empty."""
+    """Parser that collects table rows; the other cells covered by a merged cell are left empty."""
 
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)

@@ -1,4 +1,4 @@
-"""A table out of a workbook: every row by column, what was not read, and what is wrong, by the rows people see."""
+"""Read a table from a workbook into typed rows, notes and errors, numbered as in a spreadsheet."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ SHARED = N_("“%(heading)s”有合并的单元格，按每一行都相同来�
 
 _WHOSE = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
 _ENDS = r"(?![^\W\d_])"
-"""A word that goes on names something else: a printer begins like "printed by"."""
+"""Word boundary, so that 打印机 (printer) does not match 打印 (printed by)."""
 _TOTAL = re.compile(
     r"(?:本[页月年日]|全[年月]|当[年月日])?(?:合\s*计|总\s*计|小\s*计|累\s*计|共\s*计|共\s*\d+|total\b)",  # zh only
     re.IGNORECASE,
@@ -76,7 +76,7 @@ _NOTHING = ""
 
 @dataclass(frozen=True, slots=True)
 class Note:
-    """What the reader did that a person should know before the rows are taken over."""
+    """A warning to show before the import is confirmed: a message id and its values."""
 
     why: str
     facts: Mapping[str, Any] = field(default_factory=dict)
@@ -84,19 +84,23 @@ class Note:
 
 @dataclass(frozen=True, slots=True)
 class Read:
-    """A table as read. With a fault in it nothing of it should be taken over."""
+    """The result of parsing a table. If there are any faults, nothing should be imported."""
 
     rows: list[Row]
     notes: list[Note]
     faults: list[Fault]
     written: Mapping[str, str] = field(default_factory=dict)
-    """How the file writes each column's heading, by the column's key."""
+    """Each column's heading as written in the file, by column key."""
     unread: Sequence[str] = ()
-    """Headings that nobody knows, with something written below them."""
+    """Unrecognised headings that have data below them."""
 
 
 def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) -> Read:
-    """The rows of the sheet that has the table's headings. `told` says by hand which column a heading is: its key."""
+    """Parse the sheet that has the table's headings; `told` maps headings to column keys chosen by the user.
+
+    Cell errors are returned in `faults`. Raises `Refused` for missing or conflicting headings, or for no rows or
+    too many.
+    """
     at = headings.find(book, table, told or {})
     reader = _Reader(at, table, told or {})
     last = len(at.sheet.rows)
@@ -109,7 +113,7 @@ def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) ->
 
 
 class _Reader:
-    """Goes through the rows once."""
+    """Single-pass row parser that accumulates rows, faults and skipped lines."""
 
     def __init__(self, at: Headings, table: Table, told: Mapping[str, str]) -> None:
         self.at, self.table = at, table
@@ -141,12 +145,12 @@ class _Reader:
         self.opened: dict[int, Value] = {}
 
     def _padding(self) -> int:
-        """How long rows are that end in empty cells, as some programs write every one of them."""
+        """Return the common length of the data rows if they all have the same (some exporters pad them), else 0."""
         lengths = {len(row) for row in self.at.sheet.rows[self.at.below :] if any(row)}
         return lengths.pop() if len(lengths) == 1 and len(self.at.sheet.rows) > self.at.below + 1 else 0
 
     def _merged(self) -> dict[tuple[int, int], Value]:
-        """What a merged cell says for the rows below its first."""
+        """Return the values that vertically merged cells give to their lower rows, by (row, column)."""
         merging = {place for column, place, _ in self.columns if column.kind.merges}
         return {
             (row, left): self.at.sheet.rows[top][left]
@@ -156,7 +160,7 @@ class _Reader:
         }
 
     def row(self, number: int, row: Sequence[Value]) -> None:
-        """Read one row, pass it over, or say what is wrong with it."""
+        """Parse one row and record it as data, as skipped (total, footer, repeated heading) or as faults."""
         filled = [place for place, cell in enumerate(row) if cell != "" and place not in self.counted]
         if not filled or not any(str(row[place]).strip() for place in filled):
             return
@@ -194,7 +198,10 @@ class _Reader:
     def _is_beside_the_point(
         self, number: int, row: Sequence[Value], filled: Sequence[int], slip: bool
     ) -> bool:
-        """A total, a signature, a remark, or a title over several columns; `slip`: it is a row but for one cell."""
+        """Return whether an invalid row is a total, signature, remark or merged title.
+
+        `slip` means only one cell was invalid.
+        """
         starts = (next(cell for cell in row if cell != ""), row[filled[0]])
         like_a_row = slip and not any(is_foot(row[place]) for place in filled[1:])
         if any(is_foot(cell, like_a_row=like_a_row) for cell in starts):
@@ -213,14 +220,14 @@ class _Reader:
         return column.kind.read(cell, written)
 
     def _is_heading(self, row: Sequence[Value]) -> bool:
-        """Whether the headings stand here again, as on every printed page."""
+        """Return whether the row repeats the headings, as at the top of each printed page."""
         return all(
             place < len(row) and normalize_heading(row[place]) == normalize_heading(written.heading)
             for _, place, written in self.columns
         )
 
     def _beside(self, number: int, row: Sequence[Value], filled: Sequence[int]) -> Iterator[Fault]:
-        """Cells that no heading explains."""
+        """Yield faults for cells that have no heading, and record unknown columns that contain data."""
         if not self.at.sheet.typed and self.width < len(row) != self.padded:
             yield Fault(number + 1, TOO_WIDE, {"typed": "，".join(map(str, row[self.width - 1 :]))[:40]})
             return
@@ -232,7 +239,10 @@ class _Reader:
                 self.filled.setdefault(place, number)
 
     def result(self) -> Read:
-        """All that was read, and what was not."""
+        """Return the parsed table with its notes.
+
+        Raises `Refused` (422) for no rows, conflicting duplicate columns, or unknown columns in a strict table.
+        """
         require(self.rows or self.faults, NO_ROWS)
         for first, second in self.at.twice:
             if any(
@@ -261,15 +271,17 @@ def _few(numbers: Sequence[int]) -> str:
 
 
 def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:
-    """Whether a line that begins so, and does not read as a row, is a total, a signature or a remark.
+    """Return whether a cell starts a footer line (total, signature or remark).
 
-    Of one that is `like_a_row` otherwise, a word that only begins like those says nothing.
+    With `like_a_row`, the line otherwise resembles data, so only unambiguous words count.
     """
     return (_SURE_FOOT if like_a_row else _FOOT).match(str(cell).strip()) is not None
 
 
 def _is_surely_foot(cells: Sequence[Value]) -> bool:
-    """A total, or a signature or remark with its colon, even where the line would read as a row."""
+    """Return whether the cells are clearly a total or a labelled signature or remark, even if they would parse as
+    data.
+    """
     if any(_ONLY_TOTAL.fullmatch(str(cell)) for cell in cells[:2]):
         return True
     if not _LABEL.match(str(cells[0])):
@@ -278,12 +290,12 @@ def _is_surely_foot(cells: Sequence[Value]) -> bool:
 
 
 def is_total(cell: Value) -> bool:
-    """Whether a row that begins so sums up others."""
+    """Return whether a cell starts with a word for "total", such as 合计."""
     return _TOTAL.match(str(cell).strip()) is not None
 
 
 def letter(place: int) -> str:
-    """A column's letter, as a spreadsheet shows it."""
+    """Return the spreadsheet letter for a zero-based column index (0 is A)."""
     letters = ""
     place += 1
     while place:

@@ -11,7 +11,7 @@ _FORMULA = "=+-@\t\r'"
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """What is wrong with one line of a file, in words; lines are counted as a spreadsheet counts them."""
+    """An error in one row of an import file: the spreadsheet row number, a message id and its values."""
 
     line: int
     why: str
@@ -20,17 +20,17 @@ class Fault:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One line's cells by column."""
+    """A parsed row: its spreadsheet row number and its values by column key."""
 
     line: int
     cells: Mapping[str, Any]
 
 
 def harmless(cell: str) -> str:
-    """A cell without what a spreadsheet would take for the start of a formula."""
+    """Strip leading characters that a spreadsheet would treat as the start of a formula."""
     return cell.lstrip(_FORMULA).strip()
 
 
 def quoted(cell: str) -> str:
-    """A cell to be written: what would start a formula is written as text."""
+    """Prefix an apostrophe if a spreadsheet would treat the exported cell as a formula."""
     return f"'{cell}" if cell[:1] in _FORMULA and cell else cell

@@ -1,4 +1,4 @@
-"""A workbook as a file: the same bytes for the same content, whenever it is saved."""
+"""Reproducible XLSX output: the same content always gives the same bytes."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _ONE = b"2026-01-01T00:00:00Z"
 
 
 def saved(book: Workbook) -> bytes:
-    """The file, without the time of saving."""
+    """Return the workbook as XLSX bytes with fixed timestamps."""
     written, steady = BytesIO(), BytesIO()
     book.save(written)
     with ZipFile(written) as parts, ZipFile(steady, "w", ZIP_DEFLATED) as kept:

@@ -1,4 +1,4 @@
-"""XLSX, XLS and ODS, read by calamine. They come from strangers: what would fill the memory is refused before."""
+"""Reading of XLSX, XLS and ODS with calamine. Files are untrusted, so size limits are checked before parsing."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from micro_projects.tables.workbook import OTHER_KIND, Sheet
 
 UNPACKED = 256 * 1024 * 1024
 SMALL, DENSEST = 8 * 1024 * 1024, 50
-"""What any file may unpack to, and how many times its own size a big one may: spreadsheets shrink to a tenth or so."""
+"""Unpacked size limit: `SMALL` bytes plus `DENSEST` times the file size. Real spreadsheets compress about tenfold."""
 MEMBERS = 2000
 MOST_CELLS = 6_000_000
-"""Between the first filled cell of a sheet and its last, empty ones included: each takes memory."""
+"""Maximum cells in a sheet's bounding range; empty ones count because they also use memory."""
 
 BROKEN = Refusal(
     "not_a_table",
@@ -37,7 +37,7 @@ TOO_MUCH = Refusal(
     413,
 )
 NO_RESULT = "#=?"
-"""Stands for a formula whose result is not in the file: of no weight in a total, a fault where the row is read."""
+"""Placeholder for a formula without a cached result: ignored in a total row, an error in a data row."""
 _ZIP, _OLE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
 _PACKED = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _SHEET = re.compile(r"xl/worksheets/[^/]+\.xml", re.IGNORECASE)
@@ -52,12 +52,12 @@ MOST_REPEATED = 1000
 
 
 def is_one(data: bytes) -> bool:
-    """Whether a file begins as spreadsheets do."""
+    """Return whether the data starts with a ZIP or OLE signature, as spreadsheets do."""
     return data.startswith((_ZIP, _OLE))
 
 
 def sheets(data: bytes) -> tuple[Sheet, ...]:
-    """Every sheet that is shown."""
+    """Return the visible worksheets. Raises `Refused` if the file is damaged, password-protected or too big."""
     import python_calamine as calamine
 
     bare: list[list[tuple[int, int]]] = []
@@ -83,7 +83,7 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
         raise Refused(LOCKED) from wrong
     except (KeyboardInterrupt, SystemExit, MemoryError):
         raise
-    except BaseException as wrong:  # a broken file may make the library panic, which is no Exception
+    except BaseException as wrong:  # a damaged file can cause a Rust panic, which is not an Exception
         raise Refused(BROKEN) from wrong
 
 
@@ -94,7 +94,7 @@ def _sheet(sheet: object, bare: Sequence[tuple[int, int]]) -> Sheet:
     last = sheet.end or (0, 0)
     require((last[0] + 1) * (last[1] + 1) <= MOST_CELLS, TOO_MUCH)
     rows = sheet.to_python(skip_empty_area=False)
-    for cells in rows:  # NUL fills up a cell of an older system
+    for cells in rows:  # older systems pad cells with NUL
         cells[:] = [cell.replace("\0", "") if isinstance(cell, str) else cell for cell in cells]
     for row, column in bare:
         if row < len(rows) and column < len(rows[row]) and rows[row][column] == "":
@@ -108,9 +108,9 @@ def _sheet(sheet: object, bare: Sequence[tuple[int, int]]) -> Sheet:
 
 
 def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
-    """Refused when the members are more than they declare, too much together, or no spreadsheet's.
+    """Check a ZIP-based spreadsheet and return, per sheet, the positions of formulas without a cached result.
 
-    Of each sheet in order, where a formula has no result.
+    Raises `Refused` if the archive is not a spreadsheet, misstates its sizes or unpacks too large.
     """
     bare: dict[str, list[tuple[int, int]]] = {}
     order: list[str] = []
@@ -129,7 +129,7 @@ def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
             for one in members:
                 require(one.compress_type in _PACKED, BROKEN)
                 declared = one.file_size
-                one.file_size += 1  # the reader stops at what is declared: one byte more shows a lie
+                one.file_size += 1  # zipfile stops at the declared size; one extra byte exposes a false one
                 body = packed.read(one)
                 require(len(body) == declared and b"<!DOCTYPE" not in body, BROKEN)
                 if _SHEET.fullmatch(one.filename):
@@ -145,7 +145,7 @@ def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
 
 
 def _order(workbook: bytes, relations: bytes) -> list[str]:
-    """The files of the sheets, in the order they are shown."""
+    """Return the worksheet file names in display order."""
     files = {}
     for one in re.findall(rb"<(?:\w+:)?Relationship\b[^>]*", relations):
         named = dict(re.findall(rb"\b(Id|Target)=[\"']([^\"']*)", one))
@@ -162,7 +162,7 @@ def _require_small(body: bytes) -> None:
 
 
 def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
-    """Row and column, both from 0, of every formula that no program has worked out."""
+    """Yield the zero-based (row, column) of each formula without a cached result."""
     for match in _BARE_FORMULA.finditer(body):
         cell = re.search(rb"\br=[\"']([A-Z]+)(\d+)", match[1])
         if cell and b't="str"' not in match[1]:
@@ -177,7 +177,7 @@ def _column(letters: bytes) -> int:
 
 
 def _require_few_repeats(body: bytes) -> None:
-    """ODS writes a row or cell once and how often it stands there; filled ones may not stand there too often."""
+    """Raise `Refused` (413) if an ODS file repeats a filled row or cell more than `MOST_REPEATED` times."""
     cells = [int(times) for times in _REPEATED_CELL.findall(body)]
     rows = [int(times) for times, inside in _REPEATED_ROW.findall(body) if b"<text:" in inside]
     require(max([*cells, *rows], default=0) <= MOST_REPEATED, TOO_MUCH)

@@ -1,4 +1,4 @@
-"""A file as sheets of cells, whatever program saved it. Rows are counted as a spreadsheet shows them."""
+"""Load any supported file format as sheets of cells."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ _FENCE = re.compile(r"^[ \t]*```[^\r\n]*", re.MULTILINE)
 LARGEST = 32 * 1024 * 1024
 
 Value = str | int | float | bool | date | time | timedelta
-"""A cell as it was kept; an empty one is an empty text."""
+"""A raw cell value; an empty cell is ""."""
 Merged = tuple[tuple[int, int], tuple[int, int]]
-"""First and last (row, column) of merged cells, both counted from 0."""
+"""Zero-based first and last (row, column) of a merged range."""
 
 TOO_BIG = Refusal(
     "file_too_big",
@@ -39,29 +39,29 @@ KINDS = {
     b"{\\rtf": N_("Word 文档"),
     b"MIME-Version": N_("网页存档"),
 }
-"""What people send by mistake, by its first bytes."""
+"""Names of file types uploaded by mistake, by their leading bytes."""
 
 
 @dataclass(frozen=True, slots=True)
 class Sheet:
-    """One sheet. `rows[0]` is what the spreadsheet shows as row 1."""
+    """A worksheet. `rows[0]` is the spreadsheet's row 1."""
 
     name: str
     rows: Sequence[Sequence[Value]]
     merged: Sequence[Merged] = ()
     typed: bool = False
-    """Whether texts, numbers and dates are told apart, as spreadsheets do and text files do not."""
+    """Whether the format distinguishes text, numbers and dates (spreadsheets do, text files do not)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Workbook:
-    """What a file holds: sheets, or a text that its headings show how to cut."""
+    """A loaded file: either sheets, or delimited text whose delimiter is chosen later by matching headings."""
 
     sheets: tuple[Sheet, ...] = ()
     text: str = field(default="", repr=False)
 
     def ways(self) -> Iterator[tuple[Sheet, ...]]:
-        """The sheets; of a text, cut at each mark it may have been written with, the likeliest first."""
+        """Yield candidate readings: the sheets, or the text split at each possible delimiter, likeliest first."""
         from micro_projects.tables import delimited
 
         if self.sheets:
@@ -72,7 +72,10 @@ class Workbook:
 
 
 def read_workbook(data: bytes, name: str = "") -> Workbook:
-    """The cells of XLSX, XLS, ODS, CSV, TSV or a web page called .xls; `name` helps to say what it was instead."""
+    """Load XLSX, XLS, ODS, CSV, TSV or an HTML table, detected by content (`name` is unused).
+
+    Raises `Refused` if the file is empty, too big or of another type.
+    """
     from micro_projects.tables import delimited, marked_up, spreadsheet
 
     require(len(data) <= LARGEST, TOO_BIG, most=LARGEST // 1024 // 1024)
@@ -90,11 +93,11 @@ def read_workbook(data: bytes, name: str = "") -> Workbook:
 
 
 def pasted(text: str) -> Workbook:
-    """Rows copied out of a spreadsheet or typed."""
+    """Return pasted or typed rows as a workbook. Raises `Refused` (422) if the text is blank."""
     require(text.strip(), EMPTY)
     return Workbook(text=_unfenced(text))
 
 
 def _unfenced(text: str) -> str:
-    """Rows copied out of a chat, without the marks around them; their lines still count."""
+    """Remove Markdown code fences around rows pasted from a chat, preserving line numbers."""
     return _FENCE.sub("", text) if text.lstrip().startswith("```") else text

@@ -1,4 +1,4 @@
-"""Writing a table so that a spreadsheet shows what was meant: texts stay texts, however long a number they are."""
+"""Export tables as CSV or XLSX so that spreadsheets keep text, including long numbers, as text."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from micro_projects.tables.saving import saved
 
 Cell = str | Money
 LONGEST = 11
-"""A spreadsheet rounds a longer number, or writes it as a power of ten."""
+"""Longest digit string that a spreadsheet shows without rounding or scientific notation."""
 WIDEST = 48
 
 
 def as_csv(headings: Sequence[str], rows: Iterable[Sequence[Cell]], encoding: str = "gb18030") -> bytes:
-    """In GB18030, as Chinese programs expect, or another encoding; no cell is read as a formula.
+    """Return the rows as CSV with formulas escaped, by default in GB18030, which Chinese software expects.
 
-    A long number has a tab before it: a spreadsheet then takes it for text, and programs pass over the space.
+    Long numbers get a leading tab so that spreadsheets treat them as text.
     """
     out = io.StringIO(newline="")
     writer = csv.writer(out)
@@ -35,7 +35,7 @@ def _text(cell: str) -> str:
 
 
 def as_xlsx(headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
-    """A workbook: texts in cells of text, sums in cells that add up."""
+    """Return the rows as an XLSX file, with strings as text cells and `Money` as numbers."""
     return _workbook(headings, list(rows))
 
 

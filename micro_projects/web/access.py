@@ -1,4 +1,4 @@
-"""Who may do which act. Each package lists its acts in ``access.ACTS``; what is not listed is refused."""
+"""Authorization. Each package lists its permissions in ``access.ACTS``; an unlisted name is never allowed."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ NOT_ON_ROLL = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Allowed:
-    """Who may: everybody, those signed in, those on the community's roll, or holders of `roles`."""
+    """Who holds a permission: anyone, signed-in users, residents on the roll, holders of `roles`, or the scheduler."""
 
     who: str
     roles: frozenset[str] = frozenset()
@@ -43,28 +43,31 @@ THE_CLOCK = Allowed("clock")
 
 
 def role(*roles: str) -> Allowed:
-    """Holders of one of `roles` in the subject's place or above."""
+    """Return a rule that allows holders of any of `roles` in the subject's area or an area above it."""
     return Allowed("role", frozenset(roles))
 
 
 def on_roll_or(*roles: str) -> Allowed:
-    """Those on the roll, or holders of one of `roles` (a worker on a resident's behalf)."""
+    """Return a rule that allows residents on the roll, or holders of any of `roles` (staff assisting a resident)."""
     return Allowed("on_roll_or_role", frozenset(roles))
 
 
 TABLE: dict[str, Allowed] = {}
-"""Every act of every package; filled when the application is put together."""
+"""All permissions by name; filled by `create_app`."""
 
 
 def enter(acts: Mapping[str, Allowed]) -> None:
-    """Add a package's table; the same act with two answers is a mistake."""
+    """Register a package's permissions. Raises `ValueError` if a name already has a different rule."""
     for name, allowed in acts.items():
         if TABLE.setdefault(name, allowed) != allowed:
             raise ValueError(f"act {name} is listed twice")
 
 
 def permit(by: Actor, act: str, place_id: int, path: str) -> None:
-    """Refuse unless `by` may do `act` in the place; the first line of every action."""
+    """Raise `Refused` (403) unless `by` has the permission `act` in the area with this id and path.
+
+    Every action calls this first.
+    """
     allowed = TABLE[act]
     if allowed.who == "anyone":
         return
@@ -84,7 +87,10 @@ def permit(by: Actor, act: str, place_id: int, path: str) -> None:
 
 
 def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
-    """Whether `permit` would let them: for showing or hiding a button, never instead of it."""
+    """Return whether `permit` would allow `by` (None if anonymous).
+
+    Use it to show or hide controls, never to enforce.
+    """
     from micro_projects.kernel.refusal import Refused
 
     if by is None:
@@ -98,13 +104,15 @@ def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
 
 View = TypeVar("View", bound=Callable[..., Any])
 GUARDED: dict[Callable[..., Any], str] = {}
-"""Which act each guarded view names; the application tests walk it."""
+"""The permission name of each view decorated with `allow`; tests iterate over it."""
 
 
 def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[View], View]:
-    """Let a view be reached only by somebody who may do `act` somewhere; the action decides where.
+    """Decorate a view to require the permission `act` in at least one area; the action checks the specific area.
 
-    `first` is tried before anybody is looked up, for a ballot: its act must ask who they are. None leads to the view.
+    Anonymous users are redirected to sign in; others without the permission get `Refused` (403). `first` is a fast
+    path for ballots that runs before the user is loaded and must authenticate by itself; if it returns None, the
+    view runs.
     """
 
     def guard(view: View) -> View:
@@ -132,7 +140,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
 
 
 def _sign_in_first() -> str:
-    """Afterwards one is where one was. Who pressed a button is told that it did nothing."""
+    """Return the sign-in URL that leads back to the current page, flagging a POST as not submitted."""
     if request.method != "POST":
         return url_for("people.sign_in", next=request.full_path.rstrip("?"))
     return url_for("people.sign_in", next=came_from() or if_a_page(request.path) or None, unsent=1)

@@ -1,7 +1,6 @@
-"""Work that takes long is done for few at once, so that pages stay quick for everybody else.
+"""Concurrency limit for slow work (bundles, PDFs, open data), so that ordinary pages stay fast.
 
-At most `SEATS` of a process's threads make a bundle, typeset a file or build open data for whoever asks; who comes
-then is asked to come back. What is there already (a 304, a file kept) needs no seat.
+At most `SEATS` threads per process do such work; further requests get a 503. Cached responses need no slot.
 """
 
 from __future__ import annotations
@@ -16,9 +15,9 @@ from flask import Response, request
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 SEATS = 2
-"""Half of the threads of a worker (`serving.THREADS`)."""
+"""Slots per process: half of a worker's threads."""
 PATIENCE = 1.0
-"""Seconds that somebody waits for a seat."""
+"""Seconds to wait for a slot."""
 AGAIN_SECONDS = 10
 BUSY = Refusal(
     "busy",
@@ -33,7 +32,7 @@ _here = threading.local()
 
 @contextmanager
 def acquire_slot() -> Iterator[None]:
-    """Hold a seat; within one that this thread holds already it is the same. Refused (503) when all are taken."""
+    """Hold a slot for slow work; reentrant within a thread. Raises `Refused` (503) if none frees up in time."""
     if getattr(_here, "seated", False):
         yield
         return
@@ -51,22 +50,26 @@ def _take() -> None:
 
 
 class Seated:
-    """Pieces that are made while they are sent; the seat is given back at the end, or when the reader has gone.
+    """A streamed response body that holds a slot until it is exhausted or the client disconnects.
 
-    Their answer needs ``implicit_sequence_conversion = False``: else all are made at once, to learn their length.
+    Set ``implicit_sequence_conversion = False`` on the response, or Werkzeug buffers the body to compute its
+    length.
     """
 
     def __init__(self, pieces: Generator[bytes, None, None]) -> None:
         self._pieces, self._seated = pieces, False
-        self._own = Context()  # what they enter is theirs alone, whoever asks for the next or closes them
+        self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it
 
     def sit(self) -> None:
-        """Take the seat; before that nothing is made."""
+        """Acquire a slot before streaming starts. Raises `Refused` (503) if none is free."""
         _take()
         self._seated = True
 
     def sit_for(self, answer: Response) -> None:
-        """Take the seat where `answer` sends them. A 412 would send them too: it is emptied."""
+        """Acquire a slot if `answer` is a 200 to a GET.
+
+        Any other status has its body emptied, since a 412 would stream it.
+        """
         if answer.status_code != 200:
             answer.set_data(b"")
         elif request.method == "GET":
@@ -83,7 +86,7 @@ class Seated:
             raise
 
     def close(self) -> None:
-        """Once, however it ended."""
+        """Close the generator and release the slot; safe to call repeatedly."""
         self._own.run(self._pieces.close)
         if self._seated:
             self._seated = False

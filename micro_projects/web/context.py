@@ -12,27 +12,29 @@ from flask_login import current_user
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import Clock, real_time
 
-_user: Callable[[], Any] = current_user._get_current_object  # the proxy looks for them at each attribute
+_user: Callable[[], Any] = current_user._get_current_object  # avoids a proxy lookup on every attribute access
 
 
 def now() -> datetime:
-    """What time it is, for pages. An act gets its own from `act()`."""
+    """Return the application clock's time, for display. Writes use the time yielded by `begin_write`."""
     clock: Clock = current_app.extensions["clock"]
     return clock.now()
 
 
 def real_now() -> datetime:
-    """What time it is for a phone or a witness: they know nothing of a demo's days."""
+    """Return the real time, ignoring any demo offset, for external parties such as authenticator apps and
+    witnesses.
+    """
     return real_time(current_app.extensions["clock"])
 
 
 def get_actor() -> Actor:
-    """The signed-in person. Call only behind `allow`."""
+    """Return the signed-in user's `Actor`. Call only in views where `allow` requires sign-in."""
     actor: Actor = current_user.actor
     return actor
 
 
 def get_actor_or_none() -> Actor | None:
-    """The signed-in person, if somebody is."""
+    """Return the signed-in user's `Actor`, or None if anonymous."""
     user = _user()
     return user.actor if user.is_authenticated else None

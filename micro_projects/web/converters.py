@@ -1,4 +1,4 @@
-"""Numbers in addresses and as typed: what no table can hold is no number, so it is refused, never a fault."""
+"""Integer parsing for URLs and forms; values too large for the database are rejected instead of causing an error."""
 
 from __future__ import annotations
 
@@ -9,23 +9,23 @@ from werkzeug.routing import IntegerConverter, Map
 from micro_projects.kernel.text import normalize_width
 
 LARGEST = 2**31 - 1
-"""What the narrowest column of a number holds."""
+"""Largest value of a 32-bit integer column."""
 
 
 def parse_integer(typed: str) -> int | None:
-    """A whole number written in plain digits; None when it is none, or larger than any column."""
+    """Parse ASCII digits as an integer; return None if the text is invalid or above `LARGEST`."""
     if typed.isascii() and typed.isdigit() and len(typed) < 11 and int(typed) <= LARGEST:
         return int(typed)
     return None
 
 
 def as_typed(typed: str) -> int | None:
-    """The same of what a person typed: also in the wide digits of a Chinese keyboard, or with spaces around it."""
+    """Parse user input like `parse_integer`, also accepting full-width digits and surrounding spaces."""
     return parse_integer(normalize_width(typed).strip())
 
 
 def within_reach(number: int | None) -> int | None:
-    """A field's filter for what is computed with: a number larger than any column is none."""
+    """Return `number`, or None if it does not fit an integer column; for use as a form field filter."""
     return number if number is not None and abs(number) <= LARGEST else None
 
 

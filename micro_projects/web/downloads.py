@@ -1,4 +1,4 @@
-"""An answer that is a file to be saved: its name may be in any language, and stays text in the header."""
+"""Content-Disposition headers for downloads with non-ASCII file names."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ _NOT_PLAIN = re.compile(r'[^ -~]|["%\\]')
 
 
 def save_as(answer: Response, name: str, *, inline: bool = False) -> None:
-    """Name the file (RFC 6266); `inline`: the browser shows it first. A server refuses any header that is not ASCII."""
+    """Set the response's download file name (RFC 6266), encoded as ASCII.
+
+    With `inline`, the browser displays the file.
+    """
     plain = _NOT_PLAIN.sub("_", name)
     whole = "" if plain == name else f"; filename*=UTF-8''{quote(name, safe='')}"
     answer.headers["Content-Disposition"] = (

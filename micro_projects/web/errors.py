@@ -1,4 +1,4 @@
-"""How a refusal reaches a person: a page that says why and what next; JSON for a program."""
+"""Error handlers: render a `Refused` or other failure as an HTML page, or as problem JSON for API clients."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ NO_STORE = Refusal(
     N_("请先排除故障；再看看已经做了哪些（micro-projects doctor），然后接着做。"),
     503,
 )
-"""For whoever types commands."""
+"""Storage failure, worded for command-line users."""
 NO_PATH = Refusal(
     "no_path",
     N_("这个路径用不了，命令没有做完：%(what)s"),
@@ -91,32 +91,35 @@ OTHER_KEY = Refusal(
     503,
 )
 PROBLEM = "application/problem+json"
-"""How a program is answered; one of ours asks for it by name."""
+"""Media type of JSON error responses; the application's own scripts request it explicitly."""
 _NO_DISK = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
 _DAMAGED = frozenset({sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB})
 _BY_STATUS = {404: NOT_FOUND, 405: WRONG_METHOD, 413: TOO_LARGE}
 
 
 def translate_refusal(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
-    """Why and what next, in the request's language, facts filled in."""
+    """Return a refusal's reason and next step in the request's language, with `facts` filled in."""
     shown = {name: _shown(name, value) for name, value in facts.items()}
     return _fill(_(refusal.why), shown), _fill(_(refusal.next), shown)
 
 
 def format_refusal(refused: Refused) -> str:
-    """The same of one that was raised, as one line: for beside a form."""
+    """Return a `Refused` as one translated line: the reason, then the next step."""
     return (" " if language() == "en" else "").join(
         filter(None, translate_refusal(refused.refusal, refused.facts))
     )
 
 
 def format_refusal_lines(refused: Refused | None) -> list[str]:
-    """That line as the forms' macros take it (`extra`); nothing when nothing was refused."""
+    """Return `format_refusal` as a list for the form macros' `extra` argument; empty if `refused` is None."""
     return [format_refusal(refused)] if refused else []
 
 
 _BEGINNINGS = frozenset({"starts", "opens", "due", "since"})
-"""Facts that are the first instant of something; every other instant is an end: 24:00, not 0:00 of the next day."""
+"""Placeholders that hold start times.
+
+All other times are deadlines, shown as 24:00 rather than 0:00 of the next day.
+"""
 
 
 def _shown(name: str, value: Any) -> Any:
@@ -134,7 +137,7 @@ def _fill(text: str, facts: dict[str, Any]) -> str:
 
 
 def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Response | str, int]:
-    """The response that says a refusal."""
+    """Return the response and status code for a refusal: problem JSON for API clients, otherwise the error page."""
     why, then = translate_refusal(refusal, facts or {})
     if request.path.startswith("/api/") or request.accept_mimetypes.best == PROBLEM:
         problem = jsonify(
@@ -154,7 +157,7 @@ def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Respo
 
 
 def init(app: Flask) -> None:
-    """Every way a request can fail ends as a refusal page."""
+    """Register the error handlers."""
 
     @app.errorhandler(Refused)
     def refused(error: Refused) -> Any:
@@ -200,7 +203,7 @@ def init(app: Flask) -> None:
 
 
 def _what_became(error: Exception, nothing_done: Refusal) -> Refusal:
-    """The refusal that is true: an act may be written although its page cannot be shown."""
+    """Choose the error message by the write's outcome: unknown, committed, or else `nothing_done`."""
     if getattr(getattr(error, "orig", None), "unanswered", False):
         g.unanswered = True
         return UNANSWERED
@@ -208,19 +211,23 @@ def _what_became(error: Exception, nothing_done: Refusal) -> Refusal:
 
 
 def is_unavailable(error: Exception) -> bool:
-    """Whether the database or the disk is not there: then a page must not ask the database who is looking at it."""
+    """Return whether the error means that the database or disk is unavailable; the error page must then not load
+    the user.
+    """
     from sqlalchemy.exc import DBAPIError, OperationalError
     from sqlalchemy.exc import TimeoutError as NoConnectionFree
 
     if isinstance(error, OSError):
         return error.errno in _NO_DISK
     if isinstance(error, DBAPIError) and error.connection_invalidated:
-        return True  # the server ended it, and named the reason instead
+        return True  # the server closed the connection, whatever error it reported
     return isinstance(error, OperationalError | sqlite3.OperationalError | NoConnectionFree)
 
 
 def cause(error: Exception) -> Refused | None:
-    """A database, disk, path or key that is not there, for whoever operates it: what it says, in one line."""
+    """Convert a database, disk, path or key failure to a one-line `Refused` for operators; return None for other
+    errors.
+    """
     if isinstance(error, InvalidTag):
         return Refused(OTHER_KEY)
     if isinstance(error, FileNotFoundError | NotADirectoryError | IsADirectoryError) and error.filename:

@@ -1,4 +1,4 @@
-"""One way to answer a form: shown again with what was typed and why not, or done and on to the next page."""
+"""The standard form flow: validate, write and redirect, or redisplay the form with its input and errors."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ Page = Callable[[Refused | None], Any]
 Within = Callable[[], AbstractContextManager[datetime]]
 
 _UNSAID = "<!--unsaid-->"
-"""Where a frame has room for what its page leaves unsaid; of several, the last."""
+"""Marker in the base template where errors and input that the page omits are inserted; the last one is used."""
 _USUAL = re.compile(r"(text|reason|why|answer|explanation)(-\d+)?")
-"""What longer texts are mostly called: for those read without a form."""
+"""Common names of long text fields, for views that read them without a form class."""
 _CHOICE = re.compile(r"[\w.-]*", re.ASCII)
 
 
@@ -64,13 +64,13 @@ def handle_form(
     ahead: Callable[[], object] | None = None,
     within: Within = begin_form_write,
 ) -> Any:
-    """Do one act with what a form brought.
+    """Render a form on GET; on POST validate it, call `do(now)` in a write transaction and redirect (303).
 
-    `page` shows the form, with why it was refused; `then` is the address one goes on to (303), or asks what was done
-    for it; the same form sent again leads there too. Who publishes passes ``within=publish``. A form that is only
-    asked for (GET) is shown. Its files stay when it is refused: shown again it carries them, and the clock sweeps away
-    those that no act kept. `ahead` is what must not happen under the lock (hashing, reading a file, counting a
-    try); it may refuse, and `do` is given what it found.
+    `page(refused)` renders the form, also after a validation error or `Refused`. `then` is the redirect URL, or a
+    function of `do`'s result that returns a URL or response; a duplicate submission redirects there too. Pass
+    ``within=publish`` to preview disclosures first. `ahead` runs slow work (hashing, file parsing, rate limiting)
+    before the write lock is taken; it may raise `Refused`, and its result is `do`'s second argument. Uploads
+    survive a redisplay; the scheduler deletes unused ones.
     """
     if request.method in ("GET", "HEAD"):
         return page(None)
@@ -91,7 +91,10 @@ def handle_form(
 
 
 def _again(page: Callable[[], Any], status: int, why: list[str], said: list[str]) -> Response:
-    """A page says `why` beside its form. When somebody was quicker it has that form no more: then the frame does."""
+    """Redisplay the page with `status`.
+
+    If it no longer shows the error (a concurrent change removed the form), insert it.
+    """
     response = make_response(page())
     if response.status_code != 303:
         _complete(response, why, said)
@@ -100,7 +103,7 @@ def _again(page: Callable[[], Any], status: int, why: list[str], said: list[str]
 
 
 def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] = ()) -> None:
-    """Put in at `_UNSAID` what the page does not show itself: why not, and what was written."""
+    """Insert at `_UNSAID` the errors and submitted long texts that the page does not already show."""
     if response.mimetype != "text/html" or response.is_streamed:
         return
     before, place, after = response.get_data(as_text=True).rpartition(_UNSAID)
@@ -108,7 +111,8 @@ def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] =
         return
     shown = _squeezed(unescape(before + after))
     told = () if any(_squeezed(one) in shown for one in why) else said
-    written = _written() if told or ACTED not in request.environ else ()  # else it may have been saved
+    # otherwise the text may have been saved
+    written = _written() if told or ACTED not in request.environ else ()
     lost = [(label, without_identity(typed)) for label, typed in written if _squeezed(typed) not in shown]
     unsure = "unanswered" in g
     unsaid = (
@@ -124,7 +128,9 @@ def _squeezed(text: str) -> str:
 
 
 def _written() -> Iterator[tuple[str, str]]:
-    """The longer texts that were sent, each with its label where a form of this request knows one."""
+    """Yield (label, text) for each submitted long text; the label is "" if no form of this request defines the
+    field.
+    """
     known = g.get("long_texts", {})
     others = set() if known else long_names()
     for name, typed in request.form.items():
@@ -135,12 +141,12 @@ def _written() -> Iterator[tuple[str, str]]:
 
 
 def _would_be_lost() -> bool:
-    """Whether somebody wrote a longer text on a page of ours, which leading them elsewhere would lose."""
+    """Return whether a redirect would discard long text submitted from one of this site's pages."""
     return pressed_here() and request.accept_mimetypes.best != PROBLEM and any(text for _, text in _written())
 
 
 def init(app: Flask) -> None:
-    """Whoever refuses a form of ours, and with whichever page: what was written in it comes back."""
+    """Register a response hook that shows submitted long texts on error pages, so that they are not lost."""
 
     @app.after_request
     def give_back(response: Response) -> Response:

@@ -1,4 +1,4 @@
-"""How values look on a page: money, moments, days. Times are shown in the community's zone."""
+"""Template filters for money, dates and times. Times are shown in the district's time zone."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.i18n.locale import language
 
 ZONE = ZoneInfo("Asia/Shanghai")
-"""Every place of a district shares its zone."""
+"""The time zone of all areas in a district."""
 _WEEKDAYS = {"zh": ("周一", "周二", "周三", "周四", "周五", "周六", "周日")}
 _WEEKDAYS["en"] = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 
 
 def day(value: date | datetime | None, *, lang: str | None = None, weekday: bool = True) -> str:
-    """``2027年1月4日 周一``; without the `weekday` where it is about years."""
+    """Format a date as ``2027年1月4日 周一`` or ``Mon 4 Jan 2027``; None gives a dash."""
     if value is None:
         return "—"
     if isinstance(value, datetime):
@@ -32,12 +32,12 @@ def day(value: date | datetime | None, *, lang: str | None = None, weekday: bool
 
 
 def last_day(until: date) -> str:
-    """The last day of a term that ends before `until`: ``2029年12月31日``."""
+    """Format the day before the exclusive end date `until`, such as ``2029年12月31日``."""
     return day(until - timedelta(days=1), weekday=False)
 
 
 def month(value: datetime, *, lang: str | None = None) -> str:
-    """``2026年4月``: the local month an instant lies in."""
+    """Format the local year and month, such as ``2026年4月``."""
     local = value.astimezone(ZONE)
     if (lang or language()) == "zh":
         return f"{local.year}年{local.month}月"
@@ -45,7 +45,7 @@ def month(value: datetime, *, lang: str | None = None) -> str:
 
 
 def short_day(value: date | datetime | None, *, lang: str | None = None) -> str:
-    """``11月24日``: where space is narrow and the year is said beside."""
+    """Format a date without its year, such as ``11月24日``; None gives ""."""
     if value is None:
         return ""
     if isinstance(value, datetime):
@@ -56,7 +56,7 @@ def short_day(value: date | datetime | None, *, lang: str | None = None) -> str:
 
 
 def moment(value: datetime | None, *, lang: str | None = None) -> str:
-    """``11月24日 周二 18:00``; midnight at a day's end is written 24:00 of that day."""
+    """Format a local date and time, such as ``2026年11月24日 周二 18:00``; None gives a dash."""
     if value is None:
         return "—"
     local = value.astimezone(ZONE)
@@ -64,7 +64,7 @@ def moment(value: datetime | None, *, lang: str | None = None) -> str:
 
 
 def last_minute(value: datetime | None, *, lang: str | None = None) -> str:
-    """The end of a half-open period as people say it: 24:00 of the last day, not 00:00 of the next."""
+    """Format a deadline like `moment`, but show midnight as 24:00 of the previous day."""
     if value is None:
         return "—"
     local = value.astimezone(ZONE)
@@ -74,23 +74,23 @@ def last_minute(value: datetime | None, *, lang: str | None = None) -> str:
 
 
 def money(value: Money | None) -> str:
-    """``¥12,000.00``."""
+    """Format an amount as ``¥12,000.00``; None gives a dash."""
     return "—" if value is None else str(value)
 
 
 def change(value: Money) -> str:
-    """More or less money than before: ``+¥120.00``."""
+    """Format a difference in money with its sign, such as ``+¥120.00``."""
     return f"+{value}" if value > ZERO else str(value)
 
 
 def get_place_name(place: Any) -> str:
-    """What a place is called in the reader's language."""
+    """Return an area's name in the request's language, falling back to Chinese."""
     english = getattr(place, "name_en", "") if language() == "en" else ""
     return str(english or place.name)
 
 
 def init(app: Flask) -> None:
-    """Make them template filters."""
+    """Register the formatting functions as template filters."""
     app.add_template_filter(get_place_name, "named")
     app.add_template_filter(money, "money")
     app.add_template_filter(change, "change")

@@ -1,4 +1,7 @@
-"""The forms' base: shape only. Merit is the rules'. What was typed is always given back."""
+"""The base form class, shared fields and validators.
+
+Forms check format only; business rules are checked by actions.
+"""
 
 from __future__ import annotations
 
@@ -30,20 +33,23 @@ from micro_projects.web.errors import format_refusal
 from micro_projects.web.i18n.locale import LOCALES, catalogue, language
 
 YEARS_AHEAD = {datetime: 1, date: 6}
-"""An appointment or a term that lies further is a wrong year, for which everybody would wait."""
+"""How many years ahead an appointment (datetime) or term (date) may be; anything later is taken as a mistyped year.
+"""
 
 
 class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
-    """Every form: CSRF, and text cleaned of what nobody types on purpose (NUL, stray spaces)."""
+    """Base class of all forms: adds CSRF protection, text cleaning and date sanity checks."""
 
     OPEN_ENDED: tuple[str, ...] = ()
-    """Fields in which a day however far is as good as none."""
+    """Names of date fields exempt from `YEARS_AHEAD`."""
 
     class Meta(FlaskForm.Meta):  # type: ignore[misc]
-        """Clean every text field as it comes in; note which a refusal gives back: no rows, no share of a key."""
+        """Cleans text fields on binding, and records the long texts to redisplay after an error (not pasted rows or
+        secrets).
+        """
 
         def get_translations(self, form: Any) -> Any:
-            """WTForms' own messages and ours; Flask-WTF would read their file again for every request."""
+            """Return cached translations; Flask-WTF would reload its file on every request."""
             return _messages(language())
 
         def bind_field(self, form: Any, unbound_field: Any, options: dict[str, Any]) -> Any:
@@ -57,7 +63,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             return field
 
     def validate(self, extra_validators: Any = None) -> bool:
-        """As the fields say; besides, no figure that is none, no year that nobody means and nothing reckons with."""
+        """Validate the fields, treating non-finite decimals as empty and rejecting implausible years."""
         for field in self:
             if isinstance(field.data, Decimal) and not field.data.is_finite():
                 field.data = None
@@ -81,7 +87,9 @@ def _is_given_back(field: UnboundField) -> bool:
 
 
 def long_names(kind: type[Form] = Form) -> set[str]:
-    """What the texts that a refusal gives back are called in any form: for a request that got to none."""
+    """Return the names of redisplayable long text fields in `kind` and its subclasses, for requests that built no
+    form.
+    """
     own = {name for name, one in vars(kind).items() if isinstance(one, UnboundField) and _is_given_back(one)}
     return own.union(*map(long_names, kind.__subclasses__()))
 
@@ -94,7 +102,7 @@ def _is_far(typed: object) -> bool:
 
 
 def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
-    """What is wrong in a form, field by field, also in the forms within it."""
+    """Yield (field, error) for each validation error, including those in nested forms."""
     for field in fields:
         if isinstance(field, FormField | FieldList):
             yield from mistakes(field)
@@ -103,14 +111,14 @@ def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
 
 
 def said_wrong(form: Form) -> list[str]:
-    """Its errors, each with its field's name, as `extra` lines: for a form whose fields a template writes itself."""
+    """Return the form's errors as "label: error" lines, for templates that render the fields by hand."""
     return [f"{field.label.text}{_l('：')}{error}" for field, error in mistakes(form)]
 
 
 @cache
 def _messages(spoken: str) -> NullTranslations:
     if spoken == "en":
-        return catalogue()  # what it does not know stays as WTForms wrote it
+        return catalogue()  # untranslated messages keep WTForms' English
     return Translations.load(messages_path(), [Locale.parse(LOCALES[spoken])], domain="wtforms")
 
 
@@ -119,12 +127,12 @@ def _line(value: Any) -> Any:
 
 
 def to_half_width(value: Any) -> Any:
-    """A filter for what is written in ASCII, as codes and numbers are: a Chinese keyboard may make it wide."""
+    """Convert full-width characters to ASCII and clean the line; a field filter for codes and numbers."""
     return _line(text.normalize_width(value) if isinstance(value, str) else value)
 
 
 def capitals(value: Any) -> Any:
-    """The same for a code that has no small letters."""
+    """Upper-case a code and convert it to half-width ASCII; a field filter."""
     return to_half_width(value.upper() if isinstance(value, str) else value)
 
 
@@ -133,7 +141,7 @@ def _prose(value: Any) -> Any:
 
 
 def _no_file(value: Any) -> Any:
-    """A file sent under the name of a text field is no text."""
+    """Replace a file uploaded under a text field's name with ""."""
     return "" if isinstance(value, FileStorage) else value
 
 
@@ -142,10 +150,10 @@ def _as_typed(value: Any) -> Any:
 
 
 class RowsField(TextAreaField):  # type: ignore[misc]  # the library has no types
-    """Rows copied out of a spreadsheet: a tab ends a cell, also an empty one."""
+    """A text area for rows pasted from a spreadsheet; not cleaned, because tabs delimit cells."""
 
 
-# a password is taken exactly as typed, and so are rows; the first kind that fits decides
+# Passwords and pasted rows are left exactly as typed. The first matching field class wins.
 _CLEANERS = (
     ((PasswordField, RowsField), _as_typed),
     (TextAreaField, _prose),
@@ -155,7 +163,7 @@ _CLEANERS = (
 
 
 class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
-    """Must not be empty; of what was typed and cannot be read, or is nought, it says that and not "empty"."""
+    """`DataRequired` that reports unparsable input and zero as such, rather than as missing."""
 
     def __call__(self, form: Any, field: Any) -> None:
         if field.process_errors and any(isinstance(raw, str) and raw.strip() for raw in field.raw_data):
@@ -166,22 +174,22 @@ class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
 
 
 def required(message: Any = None) -> DataRequired:
-    """Must not be empty."""
+    """Return a validator that requires a non-empty, non-zero value."""
     return _Required(message or _l("请填写这一项。"))
 
 
 def require_choice(message: Any = None) -> InputRequired:
-    """One must be chosen."""
+    """Return a validator that requires an option to be selected."""
     return InputRequired(message or _l("请选择一项。"))
 
 
 def at_most(n: int) -> Length:
-    """At most `n` characters."""
+    """Return a validator that limits text to `n` characters."""
     return Length(max=n, message=_l("最多 %(max)d 个字。"))
 
 
 def reject_personal_numbers(_form: Any, field: Field) -> None:
-    """For words that everybody will read, at once or later: they hold nobody's mobile or identity number."""
+    """Validate that text which will be published contains no mobile or national ID number."""
     try:
         pii.require_no_personal_numbers(field.data or "")
     except Refused as refused:
@@ -189,7 +197,9 @@ def reject_personal_numbers(_form: Any, field: Field) -> None:
 
 
 def between(field: Field, first: datetime, last: datetime) -> None:
-    """The day in `field` lies between what is known: a wrong year would stand in the public log for good."""
+    """Add a validator that the field's date is between `first` and `last`, as a wrong year would stay in the public
+    log.
+    """
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
     def check(_form: Any, typed: Field) -> None:
@@ -204,7 +214,7 @@ def between(field: Field, first: datetime, last: datetime) -> None:
 
 
 class MoneyField(Field):  # type: ignore[misc]  # the library has no types
-    """An amount typed in yuan; its data is `Money`. What was typed stays in the field."""
+    """A field for an amount in yuan; its data is `Money`. The raw input is preserved on redisplay."""
 
     widget = TextInput()
 
@@ -214,7 +224,7 @@ class MoneyField(Field):  # type: ignore[misc]  # the library has no types
         return self.data.plain() if isinstance(self.data, Money) else ""
 
     def process_formdata(self, valuelist: list[str]) -> None:
-        """Read it; a wrong amount is an error of this field."""
+        """Parse the amount; an invalid one becomes a field error."""
         self.data = None
         if not valuelist or not valuelist[0].strip():
             return
@@ -230,7 +240,9 @@ __all__ = ["Form", "MoneyField", "StopValidation", "ValidationError", "at_most",
 
 
 class FileOrRows:
-    """For a table's file: it may be left out when rows were pasted (`pasted_rows`) or a `token` brings it again."""
+    """Validator that requires a file unless rows were pasted (`pasted_rows`) or a `token` refers to an earlier
+    upload.
+    """
 
     def __init__(self, message: Any) -> None:
         self.message = message
@@ -241,7 +253,7 @@ class FileOrRows:
 
 
 def pasted_rows() -> RowsField:
-    """Rows copied out of a spreadsheet, instead of a file."""
+    """Return a field for pasting spreadsheet rows instead of uploading a file."""
     return RowsField(
         _l("粘贴表格里的行"),
         [at_most(200_000)],

@@ -1,7 +1,7 @@
-"""Short acts that many do in the same minute, done together: one transaction and one wait for the disk.
+"""Group commit: concurrent short writes share one transaction and one disk sync.
 
-The first who comes while another's is being written waits for that, and then acts for all who came meanwhile. Each
-is answered when their own is on the disk; a process that is killed has answered nobody whose act is lost.
+The first thread to queue waits for the batch in progress, then writes for all threads queued by then. A caller gets
+its result only after the commit, so a crash never loses an acknowledged write.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from micro_projects.web.transactions import ACTED, begin_write
 S = TypeVar("S")
 T = TypeVar("T")
 LINGER = 0.001
-"""Seconds in which another must come to be waited for. Each has a thread, and those are few."""
+"""Seconds to wait for another request to join a batch. Batches are bounded by the small number of threads."""
 
 
 @dataclass(eq=False, slots=True)
 class _Wish:
-    """What one thread asks for, and what became of it."""
+    """One thread's queued request and its result."""
 
     sent: Any
     answer: Any = None
@@ -38,7 +38,7 @@ class _Wish:
 
 @dataclass(slots=True)
 class Waiting:
-    """Those of one process. Only who has the turn takes wishes out."""
+    """A process's queue for one batch function. Only the holder of the `turn` lock removes requests."""
 
     turn: threading.Lock = field(default_factory=threading.Lock)
     wishes: deque[_Wish] = field(default_factory=deque)
@@ -46,13 +46,13 @@ class Waiting:
     _crowded: bool = False
 
     def join(self, wish: _Wish) -> bool:
-        """Whether it is the first that waits."""
+        """Queue a request and return whether it is first, which makes its thread the batch leader."""
         with self._counting:
             self.wishes.append(wish)
             return len(self.wishes) == 1
 
     def take(self) -> list[_Wish]:
-        """All of them; after an act of several, not before those have come who are nearly there."""
+        """Remove and return all queued requests. After a batch of several, first wait until no more are arriving."""
         there = 0
         while self._crowded and there < len(self.wishes):
             there = len(self.wishes)
@@ -64,18 +64,19 @@ class Waiting:
 
 
 def waiting(do: Callable[..., Any]) -> Waiting:
-    """Who waits in this process for the same to be done."""
+    """Return this process's queue for the batch function `do`, creating it if needed."""
     kinds: dict[Callable[..., Any], Waiting] = current_app.extensions.setdefault("together", {})
     return kinds.setdefault(do, Waiting())
 
 
 def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused]]) -> tuple[T, datetime]:
-    """`do` what is sent, in one shared act with what others have sent: one's own answer, and when it was.
+    """Write `sent` in a group commit with concurrent callers; return its result and the transaction's time.
 
-    `do` answers each in turn, a refusal included, of which it has written nothing. It may run in another's thread.
+    `do` takes the batch and returns one result per item, or a `Refused` for an item it wrote nothing for, which is
+    raised here. It may run in another caller's thread.
     """
     if db.session.registry.has():
-        db.session.rollback()  # nobody waits with a question open
+        db.session.rollback()  # do not hold a read transaction while waiting
     mine, others = _Wish(sent), waiting(do)
     if others.join(mine):
         with others.turn:
@@ -83,7 +84,7 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
     mine.answered.wait()
     refused = isinstance(mine.answer, BaseException)
     if has_request_context():
-        request.environ.pop(ACTED, None)  # another's act is not ours
+        request.environ.pop(ACTED, None)  # the leader's flag may reflect other requests' writes
         if not refused:
             request.environ[ACTED] = True
     if refused:
@@ -93,7 +94,10 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
 
 
 def _act(wishes: list[_Wish], do: Callable[[Sequence[Any], datetime], Sequence[Any]]) -> None:
-    """All in one; when that fails before it is written, each alone, so that nobody fails for another's sake."""
+    """Write a batch in one transaction and wake its callers.
+
+    If `do` raises, retry each request alone to isolate the failure.
+    """
     doing = False
     try:
         with begin_write(shared=True) as at:

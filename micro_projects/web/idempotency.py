@@ -1,9 +1,9 @@
-"""What a form does is done once: pressed twice, or again after "back", it leads where it led.
+"""Idempotent form submission: a repeated submission writes nothing and redirects to the same place.
 
-Each page that is drawn has a number of its own, which its forms send along: the same words from the same page are one
-press (`PAGE`), whichever process it reaches. A browser that goes back may draw the page anew and fill in what was
-typed; where something is added, the same words from the same browser are therefore one for some minutes (`WORDS`).
-Never for a vote: it may be cast again, and nothing of it is kept.
+Each rendered page has a random token that its forms submit. In `PAGE` mode, the same data with the same token is a
+duplicate, whichever process receives it. Going back may re-render the page with a new token, so forms that create
+records use `WORDS` mode: the same data from the same session within some minutes is a duplicate. Never used for
+ballots, which may be recast and must leave no trace.
 """
 
 from __future__ import annotations
@@ -27,15 +27,15 @@ from micro_projects.web.models import SentForm
 
 PAGE, WORDS = "page", "words"
 ONCE = "once"
-"""The field with the page's number."""
+"""Name of the field holding the page token."""
 FIRST = "once-first"
-"""The field in which a page that asks again says which form it completes: the two are one press."""
+"""Name of the field in which a confirmation page identifies the original submission; both count as one."""
 SAME = timedelta(minutes=10)
-"""For how long the same words are the same press."""
+"""How long identical data counts as a duplicate in `WORDS` mode."""
 KEPT = timedelta(days=2)
-"""Longer than a form can be sent (`WTF_CSRF_TIME_LIMIT`)."""
+"""Retention of submission digests; longer than a form stays valid (`WTF_CSRF_TIME_LIMIT`)."""
 FORGOTTEN = 200
-"""So many older ones go with each form: a busy day's all at once would hold everybody up."""
+"""Maximum expired digests deleted per submission, to keep the write lock short."""
 DONE_BEFORE = Refusal(
     "done_before",
     N_("这份表单刚才已经收到，办好了；没有重复办理。"),
@@ -46,11 +46,13 @@ _LED, _ANEW = "led", "anew"
 
 
 class SentBefore(Exception):  # noqa: N818 - an answer, not an error
-    """This very form was done already; nothing is done again."""
+    """The form was already processed, so nothing is written again."""
 
 
 def require_new(what: str, now: datetime) -> None:
-    """Within an act: note the form in hand, or raise `SentBefore`. Programs, which send no number, may repeat."""
+    """Record the current submission, or raise `SentBefore` if it is a duplicate in mode `what` (`PAGE` or `WORDS`).
+    Call inside a write transaction. Requests without a page token are not checked.
+    """
     if not has_request_context() or not request.form.get(ONCE):
         return
     if _is_known(what, now):
@@ -61,9 +63,10 @@ def require_new(what: str, now: datetime) -> None:
 
 
 def first_press(now: datetime) -> tuple[str, datetime | None]:
-    """`require_new` for a form whose answer only the browser keeps, which a second press must therefore give again.
+    """Record the submission; return an id shared by its duplicates, and the first one's time (None if this is the
+    first).
 
-    A word that is the same for both presses, and when the first was, if this is the second.
+    For forms whose result only the browser stores, so that a duplicate must reproduce it.
     """
     try:
         require_new(PAGE, now)
@@ -73,13 +76,15 @@ def first_press(now: datetime) -> tuple[str, datetime | None]:
 
 
 def was_done(now: datetime) -> bool:
-    """Outside an act: whether the form in hand was done before, which may be just why its page refuses it now."""
+    """Return whether the current form was already processed, which may be why it is now refused. Writes nothing."""
     numbered = g.get("csrf_valid") and request.form.get(ONCE)
     return bool(numbered) and (_is_known(PAGE, now) or _is_known(WORDS, now))
 
 
 def forget_submissions() -> None:
-    """This browser takes away what a form added: the same words after that are meant anew."""
+    """Reset this session's `WORDS` duplicate detection, so that a removed record can be added again with the same
+    data.
+    """
     session[_ANEW] = secrets.token_urlsafe(6)
 
 
@@ -124,18 +129,18 @@ def _size(file: FileStorage) -> int:
 
 
 def was_left() -> bool:
-    """Whether somebody has left this browser since the page of the form in hand was drawn."""
+    """Return whether a user signed out of this browser after the submitted form's page was rendered."""
     return not request.form.get(ONCE, "").startswith(last_leaving())
 
 
 def where_it_led() -> str:
-    """Where the first press led, as the browser was told; empty when it did not wait for that."""
+    """Return the URL that the original submission redirected to, or "" if the browser never received that response."""
     sent, where = session.get(_LED, ("", ""))
     return str(where) if sent == g.sent else ""
 
 
 def init(app: Flask) -> None:
-    """Number the pages; remember, in the sign-in of whoever sent the last form, where it led."""
+    """Register the page token template global, and store the last form's redirect target in the session."""
 
     @app.template_global("page_number")
     def page_number() -> str:

@@ -1,4 +1,4 @@
-"""What the reader of tables found, in the words of whoever looks at it."""
+"""Present import results to the user: previews, translated errors and column mapping."""
 
 from __future__ import annotations
 
@@ -18,25 +18,25 @@ from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.rows import Fault
 
 FIRST = 5
-"""Rows that show whether the columns were understood."""
+"""Number of rows in the preview."""
 MOST_ASKED = 30
-"""Headings that a person is asked about."""
+"""Maximum number of headings the user is asked to map."""
 
 
 @dataclass(frozen=True, slots=True)
 class ColumnQuestions:
-    """Headings that the program does not know, and what a person may say that they are."""
+    """Unrecognised headings and the columns the user can map them to."""
 
     headings: Sequence[str]
     columns: Sequence[tuple[str, str]]
     """Key and heading of each column of the table."""
     told: Mapping[str, str]
-    """What was said already."""
+    """The mapping chosen so far, from heading to column key."""
 
 
 @dataclass(frozen=True, slots=True)
 class ImportPreview:
-    """The beginning of a table as it was understood, before it is taken over."""
+    """The first parsed rows of a table, shown before the import is confirmed."""
 
     headings: list[str]
     rows: list[tuple[int, list[str]]]
@@ -45,7 +45,7 @@ class ImportPreview:
 
 
 def build_preview(read: Read, table: Table, said: Mapping[str, str] | None = None) -> ImportPreview:
-    """The first rows by column, and what a person should know."""
+    """Return the first rows, notes and column questions of a parsed table; `said` is the user's column mapping."""
     columns = [column for column in table.columns if column.key in read.written]
     rows = [
         (row.line, [_cell(row.cells[column.key], column.kind) for column in columns])
@@ -58,7 +58,7 @@ def build_preview(read: Read, table: Table, said: Mapping[str, str] | None = Non
 
 
 def read_column_choices(table: Table) -> dict[str, str]:
-    """What the person said that columns are: heading → key, or nothing where it is left out."""
+    """Return the submitted mapping from heading to column key; "" means that the column is ignored."""
     keys = {"", *(column.key for column in table.columns)}
     said = zip(request.form.getlist("heading"), request.form.getlist("column"), strict=False)
     return {heading: key for heading, key in said if key in keys}
@@ -74,7 +74,10 @@ TOLD = click.option(
 
 
 def told_in(table: Table, columns: Sequence[str]) -> dict[str, str]:
-    """The same as said on the command line (`TOLD`)."""
+    """Parse ``--column HEADING=COLUMN`` options into a mapping from heading to column key.
+
+    Raises `click.BadParameter` for an invalid one.
+    """
     keys = {"": "", **{column.heading: column.key for column in table.columns}}
     said = {}
     for one in columns:
@@ -86,29 +89,29 @@ def told_in(table: Table, columns: Sequence[str]) -> dict[str, str]:
 
 
 class HasUnread(Protocol):
-    """Whatever was read, as far as its headings were understood."""
+    """A parse result that reports unrecognised headings."""
 
     @property
     def unread(self) -> Sequence[str]:
-        """Those that were not."""
+        """Return the unrecognised headings."""
 
 
 def build_column_questions(
     table: Table, found: HasUnread | Refused, said: Mapping[str, str]
 ) -> ColumnQuestions | None:
-    """What is left to be said of a file's columns; nothing when every heading was understood."""
+    """Return the unrecognised or already mapped (`said`) headings to ask the user about, or None if there are none."""
     unread = found.facts.get("headings", ()) if isinstance(found, Refused) else found.unread
     headings = list(dict.fromkeys((*said, *unread)))[:MOST_ASKED]
     return ColumnQuestions(headings, [(c.key, c.heading) for c in table.columns], said) if headings else None
 
 
 def fault(fault: Fault) -> str:
-    """What is wrong with a row, and which."""
+    """Return a row error as translated text with its row number."""
     return str(_("第 %(line)d 行：%(why)s", line=fault.line, why=_filled(fault.why, fault.facts)))
 
 
 def note(one: Note) -> str:
-    """What a person should know before the rows are taken over."""
+    """Return an import note as translated text."""
     return _filled(one.why, one.facts)
 
 
@@ -121,7 +124,7 @@ def _cell(value: Any, kind: Kind) -> str:
 
 
 class Reads:
-    """For a form's field: its text becomes what a table's cell of this kind gives, or it says what is wrong."""
+    """Validator that parses a field with a table cell type, replacing its data or reporting the cell error."""
 
     def __init__(self, kind: Kind) -> None:
         self.kind = kind

@@ -1,7 +1,7 @@
-"""Somebody leaves a browser to the next person: what was begun in it before is over.
+"""Track sign-outs on shared browsers, so that forms and flows begun by the previous user become invalid.
 
-A sign-in that runs out ends nothing of this kind. So leaving has a cookie of its own, which outlasts sessions; it only
-counts, for a number of its own would connect whoever signed out with what is done there without an account.
+Session expiry does not count, so this uses its own cookie. The cookie is only a counter: a unique value would link
+the user who signed out to later anonymous activity.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ _COOKIE = "left"
 
 
 def leave_for(address: str) -> Response:
-    """Forget whoever was here, and lead on."""
+    """Sign out, clear the session, increment the sign-out counter and redirect to `address`."""
     logout_user()
     session.clear()
     answer = redirect(address, 303)
@@ -33,7 +33,7 @@ def leave_for(address: str) -> Response:
 
 
 def last_leaving() -> str:
-    """Another each time that somebody leaves this browser; empty before the first."""
+    """Return a token prefix that changes at each sign-out in this browser; "" before the first."""
     return f"{_times()}." if _times() else ""
 
 

@@ -1,4 +1,4 @@
-"""Forms that were sent and done."""
+"""Storage for duplicate submission detection (see `idempotency`)."""
 
 from datetime import datetime
 
@@ -8,7 +8,10 @@ from micro_projects.extensions import Base
 
 
 class SentForm(Base):
-    """A digest of what was sent, which nobody can make who has not got the form. Gone after some days."""
+    """The digest of a processed form submission, which cannot be computed without the form.
+
+    Deleted after some days.
+    """
 
     __tablename__ = "sent_form"
 

@@ -1,6 +1,6 @@
-"""Who signs, judges or changes something means what their page showed, and not what has taken its place since.
+"""Optimistic locking for forms, so that users sign, approve or edit the version they saw.
 
-The page says what it `shows`, its forms send that along, and the act asks `require_unchanged` of what is there now.
+The view calls `record_version`, the form submits its hash, and the write calls `require_unchanged`.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from flask import Flask, g, request
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 SHOWN = "page-shown"
-"""The field that tells what the page showed."""
+"""Name of the field holding the version hash."""
 CHANGED = Refusal(
     "changed_since_shown",
     N_("您打开页面以后，内容有了变化，和您看到的不一样了；什么也没有登记。"),
@@ -23,17 +23,20 @@ CHANGED = Refusal(
 
 
 def record_version(what: int | str) -> None:
-    """The page that is going to be drawn shows this."""
+    """Record the version being rendered, so that the page's forms submit its hash."""
     g.shown = hash_version(what)
 
 
 def is_unchanged(what: int | str) -> bool:
-    """Whether the form's page showed this. Programs, which name none, mean what is there."""
+    """Return whether the submitted hash matches the version `what`; true if the request has no hash."""
     return request.form.get(SHOWN, hash_version(what)) == hash_version(what)
 
 
 def require_unchanged(what: int | str) -> None:
-    """Within an act: refused when the form's page showed another."""
+    """Raise `Refused` (409) if the form was rendered from a version other than `what`.
+
+    Call inside the write transaction.
+    """
     same = is_unchanged(what)
     if not same:
         g.told_of_change = True
@@ -41,16 +44,19 @@ def require_unchanged(what: int | str) -> None:
 
 
 def hash_version(what: int | str) -> str:
-    """What a form sends as `SHOWN`. In a list each button has its own."""
+    """Return the short hash of a version, as submitted in the `SHOWN` field."""
     return hashlib.sha256(str(what).encode()).hexdigest()[:10]
 
 
 def init(app: Flask) -> None:
-    """Let every form ask what its page shows."""
+    """Register the `page_shown` template global."""
 
     @app.template_global("page_shown")
     def page_shown(action: str = "") -> str:
-        """A form that is given back for another reason is still about what it was; the page's others are new."""
+        """Return the version hash for a form posting to `action`.
+
+        A form redisplayed for an unrelated error keeps the hash it submitted.
+        """
         shown: str = g.get("shown", "")
         if not shown or SHOWN not in request.form or "told_of_change" in g:
             return shown

@@ -1,4 +1,4 @@
-"""Lists page by key, never by offset: what comes after the last row seen."""
+"""Keyset pagination: each page starts after the last key of the previous one."""
 
 from __future__ import annotations
 
@@ -16,25 +16,25 @@ Row = TypeVar("Row")
 
 @dataclass(frozen=True, slots=True)
 class Page(Generic[Row]):
-    """One page: its rows and the key the next begins after (None: this is the last)."""
+    """A page of rows and the cursor for the next page (None on the last)."""
 
     rows: Sequence[Row]
     next_key: str | None
 
 
 def page(rows: Sequence[Row], key: Callable[[Row], Any], size: int = SIZE) -> Page[Row]:
-    """A page from ``size + 1`` rows read: the one too many only tells that there is more."""
+    """Build a page from up to ``size + 1`` rows; the extra row only signals that there is a next page."""
     if len(rows) > size:
         return Page(rows[:size], str(key(rows[size - 1])))
     return Page(rows, None)
 
 
 def after(name: str = "after") -> str:
-    """The key asked for in the address, as typed; queries compare it, never interpret it."""
+    """Return the pagination cursor from the query string ("" if absent), unparsed and limited to 80 characters."""
     return request.args.get(name, "", type=str)[:80]
 
 
 def after_id(name: str = "after") -> int:
-    """The id asked for in the address; 0 from the start or when it is no number."""
+    """Return the pagination cursor as an integer id; 0 if it is absent or invalid."""
     typed = after(name)
     return parse_integer(typed) or 0

@@ -1,9 +1,8 @@
-"""What an act would publish is shown to whoever does it, before it is done (docs/decisions/preview.md).
+"""Preview before publishing: users confirm exactly what an action will add to the public log.
 
-A view that publishes by a person's hand writes ``with publish() as at:`` where others write ``with act()``. The
-first press does the act in a transaction that is rolled back and shows what it would have disclosed; the second
-brings the digest of what was shown, and only what has that digest is committed. What changed meanwhile is shown
-again.
+Such views use ``with publish() as now:`` instead of `begin_write`. The first submission runs the action, rolls it
+back and shows the disclosures. The confirmation carries their digest and commits only if it still matches;
+otherwise the preview is shown again.
 """
 
 from __future__ import annotations
@@ -29,12 +28,12 @@ from micro_projects.web.security import referring_path, same_site
 from micro_projects.web.transactions import begin_write
 
 SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
-"""Fields of the page that shows: the digest, the button that goes back, the page one came from."""
+"""Field names on the preview page: the digest, the back button and the originating URL."""
 KEPT = "-kept"
-"""After a file field's name: the file that was sent before the page was shown."""
+"""Suffix of the field that refers to a file uploaded before the preview."""
 KEPT_SECONDS = 6 * 3600
 DRAWN = "lot."
-"""What is drawn at random is drawn once: a lot's codes are made anew when the act is done."""
+"""Prefix of random draw disclosures. Their content is left out of the digest because each run generates new codes."""
 _OURS = frozenset({SEEN, BACK, FROM, ONCE, FIRST, "csrf_token"})
 
 NOT_YET = Refusal(
@@ -47,13 +46,13 @@ NOT_YET = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class WouldPublish:
-    """One disclosure as it would enter the log."""
+    """A disclosure as it would be written to the public log."""
 
     kind: str
     sentence: Sentence
     facts: Mapping[str, Any]
     attachments: Mapping[str, tuple[str, bytes]]
-    """By name: media type and bytes."""
+    """Media type and content, by attachment name."""
     place: str
     subject: str | None
     reason_code: str | None
@@ -61,7 +60,7 @@ class WouldPublish:
     at: datetime
 
     def told(self) -> canonical.Value:
-        """All that is published, without what is random or only says when."""
+        """Return the content to hash for the preview digest, without random values or the current time."""
         if self.kind.startswith(DRAWN):
             return [self.kind, self.place, self.subject]
         moments = {zone.isoformat(timespec=spec) for zone in _zones(self.at) for spec in ("auto", "seconds")}
@@ -97,7 +96,7 @@ def _without(value: Any, moments: set[str]) -> Any:
 
 
 class Unseen(Exception):  # noqa: N818 - an answer, not an error
-    """The act would publish what its doer was not shown yet; nothing was done."""
+    """The action was rolled back because the user has not yet confirmed its disclosures; shows the preview page."""
 
     def __init__(self, would: tuple[WouldPublish, ...], digest: str, changed: bool) -> None:
         super().__init__(digest)
@@ -105,30 +104,31 @@ class Unseen(Exception):  # noqa: N818 - an answer, not an error
 
 
 class GoBack(Refused):
-    """Whoever was shown it wants to change something first."""
+    """The user left the preview to edit the form."""
 
 
 _collected: ContextVar[list[WouldPublish] | None] = ContextVar("would_publish", default=None)
 
 
 def note(one: WouldPublish) -> None:
-    """Called for every disclosure; remembered only while something is to be shown."""
+    """Collect a disclosure for the preview; does nothing outside `publish`."""
     collected = _collected.get()
     if collected is not None:
         collected.append(one)
 
 
 def digest_of(would: tuple[WouldPublish, ...]) -> str:
-    """What a confirmation must bring."""
+    """Return the SHA-256 hex digest of the disclosures, which the confirmation must submit."""
     return hashlib.sha256(canonical.dump([one.told() for one in would])).hexdigest()
 
 
 @contextmanager
 def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
-    """`act()` for what a person publishes: done only when what it discloses was shown to them.
+    """Open a write transaction that commits only if the user has previewed its disclosures, or it has none.
 
-    Raises `Unseen` at the end otherwise, everything rolled back; an act that discloses nothing is simply done.
-    `read`: the sentences that their phone showed them without a connection, beside all that they typed themselves.
+    Otherwise it rolls back and raises `Unseen`. Raises `GoBack` if the user clicked Back on the preview. For forms
+    filled in offline, `read` holds the summaries that the phone displayed, which are compared instead of the
+    digest.
     """
     if BACK in request.form:
         raise GoBack(NOT_YET)
@@ -146,7 +146,7 @@ def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
 
 
 def _without_numbers(would: Sequence[WouldPublish]) -> None:
-    """Refused when a telephone or identity number that somebody typed would be published."""
+    """Raise `Refused` if a phone or national ID number from the form would be published."""
     typed = [one for name, said in request.form.items() if name not in _OURS for one in pii.numbers(said)]
     if typed:
         public = pii.bare(canonical.dump([one.told() for one in would]).decode())
@@ -159,22 +159,24 @@ def _were_read(would: Sequence[WouldPublish], read: Sequence[str]) -> bool:
     ]
 
 
-# -- files sent with the first press are not asked for again ---------------------------------------------
+# Carry uploads across the preview
 
 
 def keep_file(field: str, known: Mapping[str, Any]) -> None:
-    """Remember, for the page that shows, what a file field already stored: signed, for this person at this address."""
+    """Remember a stored upload for the next page, as a token signed for this user and URL."""
     g.setdefault("preview_files", {})[field + KEPT] = _signer().dumps([_who(), request.path, dict(known)])
 
 
 def carried(field: str) -> tuple[str, str] | None:
-    """What a form that is shown again sends along for a file that was stored: name and value; None when none was."""
+    """Return the (name, value) of the hidden field that carries the field's stored upload, or None."""
     known: dict[str, str] = g.get("preview_files", {})
     return (field + KEPT, known[field + KEPT]) if field + KEPT in known else None
 
 
 def kept_file(field: str) -> dict[str, Any] | None:
-    """What was stored under a field before the page was shown; None when nothing (or it is too long ago)."""
+    """Return the details of the upload carried for `field`; None if the token is absent, expired, or for another
+    user or URL.
+    """
     signed = request.form.get(field + KEPT)
     if not signed:
         return None
@@ -194,11 +196,11 @@ def _who() -> str | None:
     return str(person.person_id) if person else None
 
 
-# -- the page ------------------------------------------------------------------------------------------
+# Preview page
 
 
 def init(app: Flask) -> None:
-    """Let `Unseen` end as the page that shows, `GoBack` at the form one came from."""
+    """Register error handlers: `Unseen` renders the preview, and `GoBack` redirects to the form."""
 
     @app.errorhandler(Unseen)
     def unseen(error: Unseen) -> Any:
@@ -211,7 +213,7 @@ def init(app: Flask) -> None:
 
 
 def _fields(error: Unseen) -> list[tuple[str, str]]:
-    """What the page sends again: all that was typed, the files by name, and the digest."""
+    """Return the preview page's hidden fields: the submitted data, upload tokens, originating URL and digest."""
     typed = [(k, v) for k, v in request.form.items(multi=True) if k not in _OURS and not k.endswith(KEPT)]
     came = request.form.get(FROM) or referring_path() or request.path
     first = [(FIRST, g.sent)] if "sent" in g else []

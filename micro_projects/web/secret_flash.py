@@ -1,8 +1,8 @@
-"""What one person alone is shown after a POST (a code, a receipt), kept in their own session: reloading shows it again.
+"""Show a secret (a code, a receipt) after a POST, in a way that survives reloading.
 
-The POST calls `hand` and leads on to a GET of its own address, which asks `handed`. A session is signed but can be
-read, so it is encrypted there; it stands in no table, log or address. The next takes its place, signing out ends it.
-A program loads nothing again: where the first release answered it with that page, the POST still does (`by_browser`).
+The POST calls `store_secret` and redirects to a GET that calls `read_secret`. The value is encrypted in the session
+cookie and never appears in a table, log or URL. The next secret replaces it, and signing out clears it. Where the
+first release returned the page directly, non-browser clients still get it that way (see `by_browser`).
 """
 
 from __future__ import annotations
@@ -22,14 +22,16 @@ _KEY, _WHICH = "handed", "n"
 
 
 def store_secret(at: str, value: Any, now: datetime) -> str:
-    """Keep a few words or codes for the page at `at`; an address of it that never shows what is handed later."""
+    """Encrypt `value` into the session for the page at path `at`; return a URL that shows this secret but no later
+    one.
+    """
     said = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
     session[_KEY] = _box().encrypt(said, encoder=URLSafeBase64Encoder).decode()
-    return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the box begins with its nonce
+    return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the ciphertext starts with its nonce
 
 
 def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
-    """What was last kept, if it is for that address and not older than `life`."""
+    """Return the session's secret if it was stored for the path `at` within `life` (None: no limit), else None."""
     box = str(session.get(_KEY, ""))
     if not box.startswith(request.args.get(_WHICH, "")):
         return None
@@ -42,12 +44,12 @@ def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
 
 
 def by_browser() -> bool:
-    """Whether a browser sent this form: it asks for a page by name, and for a script it names the origin."""
+    """Return whether the request comes from a browser: it accepts text/html or has an Origin header."""
     return "text/html" in request.headers.get("Accept", "") or "Origin" in request.headers
 
 
 def take_back(at: str, now: datetime) -> None:
-    """Somebody else may come next."""
+    """Remove the secret stored for the path `at`, so that the browser's next user cannot see it."""
     if read_secret(at, now, None) is not None:
         del session[_KEY]
 

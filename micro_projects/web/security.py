@@ -1,4 +1,4 @@
-"""Headers, host check, request ids: what every answer carries."""
+"""Security headers, host validation and safe redirects."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _POLICY = (
 
 
 def nonce() -> str:
-    """This answer's script nonce."""
+    """Return this request's Content-Security-Policy script nonce."""
     if "nonce" not in g:
         g.nonce = secrets.token_urlsafe(16)
     value: str = g.nonce
@@ -26,7 +26,7 @@ def nonce() -> str:
 
 
 def same_site(target: str | None, default: str) -> str:
-    """`target` when it is a path on this server, else `default`: open redirects are impossible."""
+    """Return `target` if it is a local path, else `default`; prevents open redirects."""
     if target and target.startswith("/") and not target.startswith(("//", "/\\")) and target.isprintable():
         parts = urlsplit(target)
         if not parts.scheme and not parts.netloc:
@@ -35,7 +35,7 @@ def same_site(target: str | None, default: str) -> str:
 
 
 def init(app: Flask, base_url: str) -> None:
-    """Check the host, give each answer its headers."""
+    """Register the Host header check and the security and cache headers."""
     base = urlsplit(base_url)
 
     @app.before_request
@@ -65,9 +65,9 @@ def init(app: Flask, base_url: str) -> None:
 
 
 def referring_path() -> str:
-    """The page of ours that a browser names as the one before; empty when it names another, or none.
+    """Return the Referer as a local path, or "" if it is absent or on another site.
 
-    By the address of the settings too: a proxy in front passes the host on without its port.
+    BASE_URL is matched too, because a reverse proxy may forward the host without its port.
     """
     said = request.referrer or ""
     ours = (f"{current_app.extensions['settings'].base_url}/", request.host_url)
@@ -75,16 +75,16 @@ def referring_path() -> str:
 
 
 def pressed_here() -> bool:
-    """Whether a browser sends this from a page of ours: no other site can make it say so."""
+    """Return whether this is a POST whose Referer is a page of this site."""
     return request.method == "POST" and bool(referring_path())
 
 
 def came_from() -> str:
-    """The page whose button was pressed: from a meeting one goes back to the meeting."""
+    """Return the local path of the page that submitted this POST, or "" if it is unknown or does not accept GET."""
     return if_a_page(referring_path()) if pressed_here() else ""
 
 
 def if_a_page(path: str) -> str:
-    """That address, unless it only takes forms."""
+    """Return `path` if it matches a route that accepts GET, else ""."""
     adapter = current_app.create_url_adapter(request)
     return path if adapter is not None and adapter.test(urlsplit(path).path, "GET") else ""

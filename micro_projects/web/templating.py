@@ -48,17 +48,20 @@ def _filled(evaluated: EvalContext, found: str, values: dict[str, Any]) -> str:
 
 @lru_cache(maxsize=4096)
 def _safe(message: str) -> Markup:
-    """A message is text: where a field holds our words or somebody's own, theirs come this way too."""
+    """Escape a message id as text, since user content may be passed to `_()`."""
     return Markup(str(escape(message)).replace("&#39;", "'"))  # nosec B704 - attributes stand in double quotes
 
 
 def sent_to(endpoint: str, **where: object) -> Mapping[str, str]:
-    """What was typed in the form that this page answers, for a field that a template writes itself; else nothing."""
+    """Return the submitted form data if this request is for `endpoint` with the view arguments `where`, else {}.
+
+    Templates use it to refill hand-written fields.
+    """
     ours = request.endpoint == endpoint and where.items() <= (request.view_args or {}).items()
     return request.form if ours else {}
 
 
 def init(app: Flask) -> None:
-    """Call after Flask-Babel, whose functions would mark the message as safe HTML."""
+    """Install the escaping gettext functions. Call after Flask-Babel, whose versions treat messages as safe HTML."""
     app.jinja_env.globals.update(_=_gettext, gettext=_gettext, ngettext=_ngettext, sent_to=sent_to)
     app.jinja_env.globals.update(pgettext=_pgettext, npgettext=_npgettext)

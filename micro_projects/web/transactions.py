@@ -1,4 +1,4 @@
-"""Around every act: one short write transaction, and the time read once its lock is held."""
+"""Write transactions for views and jobs. Each yields the current time, read after the write lock is taken."""
 
 from __future__ import annotations
 
@@ -23,16 +23,17 @@ CLOCK_LEAPT = Refusal(
 )
 
 ACTED = "micro_projects.acted"
-"""In a request's environment: something that it asked for is written."""
+"""WSGI environ key that is set once the request has committed a write."""
 
 
 @contextmanager
 def begin_write(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
-    """One act of the procedure: ``with act() as now:`` around one action.
+    """Open a write transaction and yield the current time: ``with begin_write() as now:``.
 
-    Commits at the end; a `Refused` or any error rolls everything back. Rows loaded before are read
-    again inside, under the lock. `shared` is for casting a ballot only: such acts run side by side,
-    but never beside another act. `once`: a form sent again is not done again (`PAGE`, `WORDS` of `web.idempotency`).
+    Commits on exit and rolls back on any exception. Rows loaded earlier are reloaded under the write lock. `shared`
+    is only for casting ballots: shared transactions may run alongside each other, but not alongside other writes.
+    `once` (`PAGE` or `WORDS`, see `web.idempotency`) raises `SentBefore` for a duplicate submission. Raises
+    `Refused` (503) after a clock jump.
     """
     with write_transaction(db.session(), shared=shared):
         at = now()
@@ -41,22 +42,24 @@ def begin_write(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
             require_new(once, at)
         yield at
     if has_request_context():
-        request.environ[ACTED] = True  # whatever fails from here on, this is done: no page may say otherwise
+        request.environ[ACTED] = True  # a later error page must not claim that nothing was saved
 
 
 def begin_create() -> AbstractContextManager[datetime]:
-    """`act()` for what adds something by a form: sent again, it is there once."""
+    """Open a write transaction for a form that creates a record; the same data from the same session is written
+    once.
+    """
     return begin_write(once=WORDS)
 
 
 def begin_form_write() -> AbstractContextManager[datetime]:
-    """`act()` for any other form: what one page sends twice is done once."""
+    """Open a write transaction for a form; the same data from the same rendered page is written once."""
     return begin_write(once=PAGE)
 
 
 @contextmanager
 def begin_attempt() -> Iterator[datetime]:
-    """`act()` that counts a try: what the form asks for is not written by it, and no page may say so."""
+    """Open a write transaction to record a rate-limit attempt, without marking the form itself as saved."""
     first = has_request_context() and ACTED not in request.environ
     with begin_write() as at:
         yield at
@@ -65,12 +68,12 @@ def begin_attempt() -> Iterator[datetime]:
 
 
 def measure_clock_jump(app: Flask) -> timedelta | None:
-    """By how much the machine's clock has leapt, so that nothing can be done by it; None when it is believed."""
+    """Return the size of an unconfirmed system clock jump, which blocks writes; None if the clock is trusted."""
     steady: Steady | None = app.extensions.get("steady")
     return steady.leapt(app.extensions["clock"].now()) if steady else None
 
 
 def may_be_written(error: BaseException) -> bool:
-    """Whether something that a request asked for is, or may be, in the database although it ended in `error`."""
+    """Return whether the request's write was or may have been committed despite `error`."""
     unanswered = getattr(getattr(error, "orig", None), "unanswered", False)
     return unanswered or (has_request_context() and ACTED in request.environ)

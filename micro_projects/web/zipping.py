@@ -1,4 +1,4 @@
-"""A ZIP written as it goes: fixed time stamps, so that the same files are the same bytes."""
+"""Streaming ZIP writers with fixed timestamps, so that the same files give the same bytes."""
 
 from __future__ import annotations
 
@@ -8,35 +8,33 @@ from collections.abc import Iterable, Iterator
 from typing import IO
 
 BEGINNING = (1980, 1, 1, 0, 0, 0)
-"""The earliest time a ZIP can say."""
+"""The earliest timestamp that ZIP supports."""
 A_FILE = 0o100644 << 16
 UNIX = 3
 
 
 class _Outlet(io.RawIOBase):
-    """What was written since it was last emptied; cannot be gone back in, as a connection cannot."""
+    """A non-seekable write buffer that is drained as the archive is streamed."""
 
     def __init__(self) -> None:
         self._pending: list[bytes] = []
 
     def writable(self) -> bool:
-        """It is."""
         return True
 
     def write(self, data: object) -> int:
-        """Hold some bytes."""
         written = bytes(data)  # type: ignore[call-overload]  # any buffer
         self._pending.append(written)
         return len(written)
 
     def emptied(self) -> bytes:
-        """What was held."""
+        """Return and clear the buffered bytes."""
         written, self._pending = b"".join(self._pending), []
         return written
 
 
 def zipped(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:
-    """The archive of `files` (path, bytes) in the order given, uncompressed, in pieces of a file each."""
+    """Stream an uncompressed ZIP of (path, content) pairs in the given order, one chunk per file."""
     outlet = _Outlet()
     with zipfile.ZipFile(outlet, "w", zipfile.ZIP_STORED, allowZip64=True) as archive:
         for path, body in files:
@@ -52,23 +50,23 @@ def _member(path: str) -> zipfile.ZipInfo:
 
 
 class Growing:
-    """A compressed archive whose files grow piece by piece, one after the other; none need fit into memory."""
+    """A compressed ZIP that is written and streamed incrementally, so that no file has to fit in memory."""
 
     def __init__(self) -> None:
         self._outlet = _Outlet()
         self._archive = zipfile.ZipFile(self._outlet, "w", allowZip64=True)
 
     def begin(self, path: str) -> IO[bytes]:
-        """The next file; the one before is closed."""
+        """Open the next member for writing; the previous one must be closed first."""
         member = _member(path)
         member.compress_type = zipfile.ZIP_DEFLATED
         return self._archive.open(member, "w", force_zip64=True)
 
     def emptied(self) -> bytes:
-        """What was written since it was last asked for."""
+        """Return the archive bytes produced since the last call."""
         return self._outlet.emptied()
 
     def ended(self) -> bytes:
-        """The last piece."""
+        """Close the archive and return its remaining bytes."""
         self._archive.close()
         return self._outlet.emptied()

@@ -1,1 +1,5 @@
-"""Messages that leave the program: e-mail, SMS, WeCom. One queue in the database, sent by a process of its own."""
+"""Outgoing messages by e-mail, SMS and WeCom.
+
+Messages are queued in the database and sent by a separate process. Start with `actions.py` (queueing), then
+`sending.py` (the sender) and `adapters.py` (the providers).
+"""

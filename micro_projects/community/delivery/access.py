@@ -1,4 +1,4 @@
-"""Who chooses how they hear, and who sees what was delivered."""
+"""Permissions for notification preferences and delivery status."""
 
 from micro_projects.web.access import SIGNED_IN, role
 

@@ -1,4 +1,4 @@
-"""Choosing how to hear; telling everybody on a roll; putting letters into the queue, in acts of their own."""
+"""Save notification preferences, announce to everyone on a roll, and queue outgoing messages."""
 
 from __future__ import annotations
 
@@ -36,9 +36,10 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:
-    """How somebody hears from now on; `address` where the channel needs one that is not on the roll.
+    """Save the actor's delivery channel ("" for none) and the minimum notification weight (`least`) to forward.
 
-    `others`: their addresses by channel, whichever is chosen; an empty one is deleted.
+    `address` is for the chosen channel, except SMS, which uses the roll. `others` maps channels to addresses to
+    store; an empty one is deleted. Raises `Refused` if the channel is unavailable or has no address.
     """
     permit(by, "delivery.choose", 0, "")
     require(not channel or channel in queries.channels() & rules.CHANNELS.keys(), rules.NO_CHANNEL)
@@ -61,9 +62,10 @@ def announce(
     now: datetime,
     but: str = "",
 ) -> None:
-    """Tell everybody on the place's roll, once for each occasion: the clock does it, some hundred at a time.
+    """Schedule an announcement to everyone on the area's roll, once per subject and `occasion`.
 
-    `but`: a question that `subject` answers with the roll entries to leave out.
+    The scheduler delivers it in batches until `until`; the area's WeCom group gets it too. `but` names the kind of
+    `find_excluded_recipients` hook that lists roll entries to skip.
     """
     key = f"{subject.id}-{occasion}"
     if queries.announced([key]):
@@ -91,7 +93,10 @@ def announce(
 
 
 def tell_next(announcement: Announcement, now: datetime) -> None:
-    """The next people on the roll: into their inbox; by message to those who have none (on paper: `paper`)."""
+    """Deliver an announcement to the next batch of the roll, or mark it done if none is left or it has expired.
+
+    Account holders get an inbox notification; the others get an outgoing message if they can be reached.
+    """
     people_ = queries.next_entries(announcement, rules.AT_ONCE) if now < announcement.until else []
     if not people_:
         announcement.done = True
@@ -133,9 +138,10 @@ def _by_message(
 
 
 def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
-    """Everything that waits in somebody's inbox, as one message; nothing when they do not want it outside.
+    """Queue the pending notifications of a person, and of each of `others`, on their chosen channel.
 
-    The same for each of the `others`.
+    They are combined into one message and filtered by the person's preferences. For SMS recipients without a
+    password, the first `rules.APART` are sent separately.
     """
     letters = queries.waiting_letters(person_id, *others)
     theirs: dict[int, list[Letter]] = {}
@@ -174,7 +180,9 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
 def _wanted(
     letters: Iterable[Letter], least: int, followed: Mapping[int, str], read: Mapping[int, Mapping[str, Any]]
 ) -> list[canonical.Value]:
-    """A line for each matter: of many letters alike, the last."""
+    """Return message lines for unread notifications of weight `least` or more, keeping the latest of each
+    duplicate.
+    """
     last: dict[tuple[str, str], Letter] = {}
     for one in letters:
         if one.weight >= least and one.read_at is None:
@@ -196,9 +204,9 @@ def _line(one: Letter, url: str) -> dict[str, Any]:
 
 
 def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) -> None:
-    """Put activation codes into the queue, each sealed under the key of whom it is for.
+    """Queue activation codes, each encrypted with its recipient's key.
 
-    Somebody who is `waited_for` has theirs at once, at night as well.
+    With `waited_for`, the recipient is waiting, so the code is sent immediately, even at night.
     """
     keys = queries.keys([code.activation.person_id for code in leaving])
     rows = []
@@ -219,7 +227,7 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
 
 
 def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
-    """A code to a telephone that somebody says is theirs; it is on no roll yet, so it is sealed with the code."""
+    """Queue an SMS verification code. The number is not on a roll yet, so it is encrypted together with the code."""
     lines: list[canonical.Value] = [{"facts": {}, "msgid": PHONE_CODE, "url": ""}]
     row = _dispatch(f"{rules.ASKED}phone-{token_hex(8)}", "sms", lines, until, now)
     row["sealed"] = vault().seal(queries.keys([person_id])[person_id], queries.CODE, f"{code} {phone}")

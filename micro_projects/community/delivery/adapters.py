@@ -1,4 +1,4 @@
-"""The channels themselves: each takes an address, a message and its key, or says why it did not."""
+"""Provider adapters for e-mail, SMS and WeCom. Each sends one message or raises `NotTaken`."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ if TYPE_CHECKING:
     import httpx
 
 PATIENCE = 20
-"""Seconds for one answer."""
+"""Provider timeout, in seconds."""
 NO_STARTTLS = (
     "the mail server offers no STARTTLS, so the password was not sent. Use smtps://, "
     "or set MICRO_PROJECTS_SMTP_ALLOW_PLAINTEXT=1 on a trusted network"
 )
 _LATER = (408, 425, 429)
 _NO_SUCH_USER = 81013
-"""WeCom's number for a message of whose receivers it knows none."""
+"""WeCom error code: none of the recipients exists."""
 
 
 class NotTaken(Exception):  # noqa: N818 - reads as what happened
-    """The channel did not take a message: `for_good` when no later try would help."""
+    """The provider did not accept a message; `for_good` means that retrying will not help."""
 
     def __init__(self, why: str, *, for_good: bool = False) -> None:
         super().__init__(why[:200])
@@ -37,7 +37,7 @@ class NotTaken(Exception):  # noqa: N818 - reads as what happened
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """What one person is told: the subject, and the text with addresses in it."""
+    """An outgoing message: idempotency key, subject and text (including URLs)."""
 
     key: str
     subject: str
@@ -45,11 +45,11 @@ class Message:
 
 
 Send = Callable[[str, Message], None]
-"""Takes an address and a message; raises `NotTaken`."""
+"""A function that sends a message to an address, or raises `NotTaken`."""
 
 
 def configured(settings: Settings) -> Mapping[str, Send]:
-    """Each channel that the settings name."""
+    """Return the send function of each configured channel, by channel name."""
     found: dict[str, Send] = {}
     if settings.smtp_url:
         found["mail"] = lambda to, message: _mail(settings, to, message)
@@ -70,7 +70,7 @@ def _mail(settings: Settings, to: str, message: Message) -> None:
     mail["Auto-Submitted"] = "auto-generated"
     mail.set_content(message.text)
     try:
-        checked = ssl.create_default_context()  # left to itself, the library believes any certificate
+        checked = ssl.create_default_context()  # smtplib does not verify certificates by default
         kind = partial(smtplib.SMTP_SSL, context=checked) if server.scheme == "smtps" else smtplib.SMTP
         with kind(server.hostname or "", server.port or 0, timeout=PATIENCE) as line:
             line.ehlo()
@@ -95,7 +95,7 @@ def _sms(settings: Settings, to: str, message: Message) -> None:
 
 
 def _wecom(settings: Settings, to: str, message: Message) -> None:
-    if to.startswith("@"):  # "@all" is everybody in the organisation
+    if to.startswith("@"):  # "@all" would reach the entire organisation
         raise NotTaken("no account of one person", for_good=True)
     asked = {"corpid": settings.wecom_corp, "corpsecret": settings.wecom_secret}
     token = _post(f"{settings.wecom_url}/cgi-bin/gettoken", None, {}, asked)["access_token"]
@@ -118,7 +118,10 @@ def _robot(settings: Settings, to: str, message: Message) -> None:
 
 
 def _post(url: str, body: Any, headers: Mapping[str, str], params: Mapping[str, str] | None = None) -> Any:
-    """The provider's answer; `NotTaken` when it is none, an error, or WeCom's own error number."""
+    """POST `body` as JSON (GET if it is None) and return the JSON response, or {}.
+
+    Raises `NotTaken` on a network error, an HTTP error or a WeCom error code.
+    """
     import httpx
 
     try:
@@ -136,7 +139,7 @@ def _post(url: str, body: Any, headers: Mapping[str, str], params: Mapping[str, 
         raise NotTaken(f"{answer.status_code} {answer.text}", for_good=wrong)
     try:
         said = answer.json() if answer.headers.get("Content-Type", "").startswith("application/json") else {}
-    except ValueError:  # taken, without a word
+    except ValueError:  # accepted, but the body is not valid JSON
         said = {}
     if isinstance(said, dict) and said.get("errcode"):
         raise NotTaken(
@@ -147,7 +150,7 @@ def _post(url: str, body: Any, headers: Mapping[str, str], params: Mapping[str, 
 
 @cache
 def _line() -> httpx.Client:
-    """Kept open: many messages go to one provider. Loaded by the process that sends, and no other."""
+    """Return the shared HTTP client. httpx is imported lazily because only the sender process needs it."""
     import httpx
 
     return httpx.Client(timeout=PATIENCE)

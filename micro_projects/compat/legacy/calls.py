@@ -149,33 +149,33 @@ EVENTS: Names = {
 
 
 class Calls:
-    """Named questions and consequences, per kind of subject."""
+    """A registry of hooks and event listeners, keyed by name and subject kind."""
 
     def __init__(self) -> None:
         self._answers: dict[tuple[str, str], Callable[..., Any]] = {}
         self._listeners: dict[tuple[str, str], list[Callable[..., Any]]] = {}
 
     def answer(self, name: str, kind: str, function: Callable[..., Any]) -> None:
-        """Let `function` answer `name` for subjects of `kind`; a second answer is a mistake."""
+        """Register `function` as the hook `name` for `kind`. Raises `ValueError` if another is already registered."""
         if self._answers.setdefault((name, kind), function) is not function:
             raise ValueError(f"{name} for {kind} is answered twice")
 
     def listen(self, name: str, kind: str, function: Callable[..., Any]) -> None:
-        """Let `function` hear `name` for subjects of `kind`, after those that listen already."""
+        """Append `function` to the listeners of the event `name` for `kind`."""
         heard = self._listeners.setdefault((name, kind), [])
         if function not in heard:
             heard.append(function)
 
     def knows(self, name: str, kind: str) -> bool:
-        """Whether somebody answers `name` for `kind`."""
+        """Return whether the hook `name` is implemented for `kind`."""
         return (name, kind) in self._answers
 
     def kinds(self, name: str) -> list[str]:
-        """The kinds that `name` is answered for, in the order the packages registered."""
+        """Return the kinds that implement the hook `name`, in registration order."""
         return [kind for answered, kind in self._answers if answered == name]
 
     def __call__(self, name: str, kind: str, *args: Any, **kwargs: Any) -> Any:
-        """Ask; LookupError when nobody answers: a package forgot to register."""
+        """Call the hook `name` for `kind`. Raises `LookupError` if no package implements it."""
         try:
             function = self._answers[name, kind]
         except KeyError:
@@ -183,15 +183,15 @@ class Calls:
         return function(*args, **kwargs)
 
     def emit(self, name: str, kind: str, *args: Any, **kwargs: Any) -> list[Any]:
-        """An event happened: every listener hears it, lowest package first; their answers in that order."""
+        """Call the listeners of the event `name` for `kind` in registration order, and return their results."""
         return [function(*args, **kwargs) for function in self._listeners.get((name, kind), ())]
 
     tell = emit
-    """Its name in the first release."""
+    """The name of `emit` in the first release."""
 
 
 def _find(names: Names, name: str, kind: str) -> tuple[Declaration[..., Any], str] | None:
-    """The typed object for an old name and kind, and the key of its functions."""
+    """Return the typed hook or event and its registration key for an old name and kind, or None."""
     hook, only_kind = names.get(name, (None, None))
     if hook is None or only_kind not in (None, kind):
         return None

@@ -38,7 +38,7 @@ from micro_projects.web.access import permit
 
 
 def told(stream: IO[bytes]) -> Told:
-    """What the photo in `stream` says; nothing for what is no photo. The stream is left where it began."""
+    """Return the EXIF details of the photo in `stream` (`NOTHING` if it is not a photo), and rewind the stream."""
     try:
         return parse_tags(decoding.read_exif(stream.read(rules.MOST_BYTES)))
     except Refused:
@@ -51,7 +51,7 @@ def told(stream: IO[bytes]) -> Told:
 
 
 def of_subject(subject_id: int, *, public_only: bool = True) -> Sequence[File]:
-    """A subject's files, oldest first."""
+    """Return a subject's files, oldest first."""
     query = select(File).where(File.subject_id == subject_id)
     if public_only:
         query = query.where(File.public)
@@ -61,14 +61,14 @@ def of_subject(subject_id: int, *, public_only: bool = True) -> Sequence[File]:
 # From community.files.rules
 
 HEIC = replace(NOT_A_PHOTO, code="heic")
-"""For programs of the first release, which refused such photos."""
+"""For programs of the first release, which rejected HEIC photos."""
 
 
 # From community.journal.queries
 
 
 def took_part(person_id: int, ref: Subject) -> bool:
-    """Whether a person ever acted on a subject: such a person does not decide objections to it."""
+    """Return whether the audit trail has any entry by this person on the subject."""
     query = select(JournalEntry.id).where(
         JournalEntry.subject_id == ref.id,
         JournalEntry.subject_kind == ref.kind,
@@ -84,14 +84,17 @@ SAMPLE = TABLE.sample
 COLUMNS = TABLE.headings
 
 NEEDED = ("name", "login", "role", "place", "from")
-"""For rows that `csv_file.rows` reads, whose days are texts."""
+"""Required columns for `csv_file.rows`, which leaves dates as text."""
 
 
 # From community.people.activation.message_actions
 
 
 def note(activation_id: int, now: datetime, *, arrived: bool) -> None:
-    """What became of a message; a code that did not arrive ends, so that a slip can take its place."""
+    """Record whether an activation message was delivered.
+
+    An undelivered code is cancelled so that a slip can replace it.
+    """
     note_all([activation_id], now, arrived=arrived)
 
 
@@ -104,7 +107,7 @@ RENEWED = N_("您的密码刚刚凭姓名、证件号码和手机号重设过。
 def get_in(
     by: Actor, person_id: int, said: Newcomer, login: str, password_hash: str, origin: str, now: datetime
 ) -> Account:
-    """Always refuses; kept for existing callers. Use `send_code` or `ask`.
+    """Always raise `Refused`; retained for existing callers. Use `send_code` or `ask`.
 
     Name, ID number and phone number are known to relatives, so they must not be enough to set a password.
     """
@@ -115,13 +118,16 @@ def get_in(
 
 
 def import_roll(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime) -> int:
-    """Put a file's people on a community's roll: all lines or none. How many were put."""
+    """Check the actor's permission, add all `lines` to a community's roll atomically, and return their count."""
     permit(by, "people.import_roll", place.id, place.path)
     return enrol_all(by, place, lines, now)
 
 
 def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime) -> int:
-    """What `import_roll` does; the operator's command line does it too. Somebody known is not made again."""
+    """Add `lines` to the roll without a permission check, reusing known people, and return their count.
+
+    Raises `Refused` if anyone is already on a roll.
+    """
     known = queries.known([line.national_id for line in lines])
     there = queries.rolls_of(list(known.values()))
     listed = {number: there[person] for number, person in known.items() if person in there}
@@ -161,7 +167,10 @@ _ELSEWHERE = N_("此人已在%(place)s的名册上；一个人只能在一个社
 
 
 def already(lines: Sequence[RollLine], listed: Mapping[str, tuple[int, str]], place_id: int) -> list[Fault]:
-    """Lines of people who stand on a roll. `listed` gives, by number, the roll's place: id and name."""
+    """Return a fault for each line whose person is already on a roll.
+
+    `listed` maps ID numbers to that roll's area (id, name).
+    """
     faults = []
     for line in lines:
         if line.national_id in listed:
@@ -175,9 +184,9 @@ def already(lines: Sequence[RollLine], listed: Mapping[str, tuple[int, str]], pl
 
 
 def never_shorter(kept: Period, fresh: Period) -> Period:
-    """`kept` after a disclosed calendar change gave `fresh`: each end the later of the two.
+    """Merge a stored notice period with one recomputed after a calendar change, taking the later of each deadline.
 
-    ValueError when they are not of one posting.
+    Raises `ValueError` if their starts differ.
     """
     if kept.starts != fresh.starts:
         raise ValueError("two periods of different notices")

@@ -15,7 +15,7 @@ from micro_projects.voting.counting.tally import file_bytes
 
 
 def winners(standing: ScoredRound, *, rising: bool, completed: bool) -> tuple[str, ...]:
-    """Only who is funded: nothing is looked at twice for ties. For asking often."""
+    """Return only the funded project ids under equal shares, skipping the tie analysis for speed."""
     method = Method(standing, shares_of(standing.data, standing.rule), rising, completed)
     return method.outcome(method.ranks()).winners
 
@@ -23,7 +23,7 @@ def winners(standing: ScoredRound, *, rising: bool, completed: bool) -> tuple[st
 # From voting.counting.equal_shares.numpy
 
 MOST_VOTERS = 2**52
-"""Up to here a float holds every number of voters exactly."""
+"""Largest voter count that a float represents exactly."""
 
 
 # From voting.counting.tally
@@ -32,10 +32,10 @@ MOST_VOTERS = 2**52
 def tally(
     path: str | Path, rule: str | None = None, ties: str | None = None, budget: str | int | None = None
 ) -> dict[str, Any]:
-    """Count the file at `path`; the result is plain and ready for JSON. Refused: the file cannot be opened or
-    read, the rule or tie rule is unknown, the budget no number.
+    """Count the round file at `path` and return a JSON-ready result.
 
-    Keys: rule, budget, ballots, votes, scores, winners (in the order of funding), spent, ties,
-    explanations; and notes, where it says what was odd and when `greedy` stands in for an unknown rule.
+    Keys: rule, budget, ballots, votes, scores, winners (in funding order), spent, ties, explanations, and notes if
+    there were anomalies or `greedy` replaced an unknown rule. Raises `Refused` for an unreadable file, an unknown
+    rule or tie rule, or an invalid budget.
     """
     return as_json(count_file(file_bytes(Path(path)), rule, ties, budget))

@@ -16,7 +16,7 @@ from micro_projects.tables.rows import Row
 LARGEST = 10 * 1024 * 1024
 
 MARKS = (",", "\t", ";", "，")
-"""What stands between cells."""
+"""Supported delimiters."""
 
 TOO_BIG = Refusal(
     "file_too_big", N_("文件超过 10 MB，没有读取。"), N_("请拆成几个小一点的文件，分几次导入。"), 413
@@ -40,7 +40,10 @@ NO_LINES = Refusal("no_lines", N_("文件里没有数据行。"), N_("请核对�
 
 
 def rows(data: bytes, columns: Mapping[str, tuple[str, ...]], needed: tuple[str, ...]) -> list[Row]:
-    """Every line with something in it. `columns` gives each column's other headings; refused when unreadable."""
+    """Parse a CSV file's non-empty rows; `columns` maps keys to accepted headings.
+
+    Raises `Refused` if the file is unreadable, empty, too big or lacks a `needed` column.
+    """
     require(len(data) <= LARGEST, TOO_BIG)
     content = decoded(data)
     lines = list(cut(content, max(MARKS, key=content.split("\n", 1)[0].count)))
@@ -61,7 +64,7 @@ def rows(data: bytes, columns: Mapping[str, tuple[str, ...]], needed: tuple[str,
 
 
 def decoded(data: bytes) -> str:
-    """A file's text: in UTF-16 when it says so, else UTF-8, else GB18030; refused when it is no text."""
+    """Decode a file as UTF-16 (with BOM), UTF-8 or GB18030. Raises `Refused` (422) if it is not text."""
     marked = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     require(marked or b"\0" not in data, NOT_TEXT)
     require(not data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")), NOT_TEXT)
@@ -74,7 +77,7 @@ def decoded(data: bytes) -> str:
 
 
 def cut(content: str, mark: str) -> Iterator[tuple[int, list[str]]]:
-    """Each line with something in it, and its number, cut at `mark`."""
+    """Yield (line number, cells) for each non-empty line, split at the delimiter `mark`."""
     reader = csv.reader(io.StringIO(content, newline=""), delimiter=mark)
     try:
         for row in reader:

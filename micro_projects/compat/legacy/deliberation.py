@@ -50,7 +50,7 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 def readings(review_id: int) -> int:
-    """How often somebody looked at the hidden words."""
+    """Return how many times the hidden content under a review was viewed."""
     query = select(func.count()).where(HiddenReading.review_id == review_id)
     return db.session.scalar(query) or 0
 
@@ -67,7 +67,7 @@ def proposal_moved(proposal: Any, act: str, now: datetime) -> None:
 # From deliberation.council.minutes.drafting_words
 
 TO_RESIDENTS_BEFORE = N_("扣除回避后应到不足五人，不经议事会表决，交居民投票决定。")
-"""As minutes of earlier versions say it; they are read in English too."""
+"""Former wording, retained so that stored minutes can still be translated."""
 
 
 # From deliberation.council.minutes.rules
@@ -80,11 +80,11 @@ LONGEST = 4000
 VOTE_EFFECTS_TO_RESIDENTS_BEFORE = N_(
     "会议%(session)s第%(item)d项：扣除回避后应到人数只有%(base)d人，不足五人，不经议事会表决，直接交居民投票。"
 )
-"""As entries of earlier versions say it; the log is read in English too."""
+"""Former wording, retained so that stored log entries can still be translated."""
 
 
 def void_about(by: Actor, subject_id: int, now: datetime) -> None:
-    """A proposal went back to be decided anew: the newest result on advancing it is void."""
+    """Void the council's latest result on advancing a proposal that was sent back for a new decision."""
     void_about_each(by, [subject_id], now)
 
 
@@ -92,7 +92,9 @@ def void_about(by: Actor, subject_id: int, now: datetime) -> None:
 
 
 def interests(session: CouncilSession, item: AgendaItem, people: Collection[int], on: date) -> dict[int, str]:
-    """Who of these people, members or who decides instead, has an interest in an item's subject, and the ground."""
+    """Return the ground of conflict of interest, by person id, for those of `people` who have one in the agenda
+    item.
+    """
     return interests_in_each(session, [item], people, on).get(item, {})
 
 
@@ -100,7 +102,9 @@ def interests(session: CouncilSession, item: AgendaItem, people: Collection[int]
 
 
 def grounds(asked: Asked, members: Collection[int], on: date) -> dict[int, str]:
-    """Members with an interest in a subject on a day, each with the first ground that holds."""
+    """Return the first applicable ground of conflict of interest on the date `on`, by member id, for the subject
+    `asked`.
+    """
     return grounds_of([asked], members, on)[0]
 
 
@@ -108,12 +112,12 @@ def grounds(asked: Asked, members: Collection[int], on: date) -> dict[int, str]:
 
 
 def waiting(place_ids: Sequence[int]) -> list[tuple[str, ByElection, int]]:
-    """As `waiting_in`, by the places' ids and with their codes."""
+    """Return (area code, by-election, number) for the pending by-elections in these areas; see `waiting_in`."""
     return [(place.code, row, number) for place, row, number in waiting_in(_paths(place_ids))]
 
 
 def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Vacancy]]:
-    """As `vacancies_in`, by the places' ids and with their codes."""
+    """Return (area code, seat, vacancy) for the vacant council seats in these areas; see `vacancies_in`."""
     return [(place.code, seat_, vacancy) for place, seat_, vacancy in vacancies_in(_paths(place_ids))]
 
 
@@ -125,7 +129,10 @@ def _paths(place_ids: Sequence[int]) -> Sequence[str]:
 
 
 def check_in(by: Actor, session: CouncilSession, person_id: int, channel: str, now: datetime) -> None:
-    """A member is here: recorded by the moderator, or by oneself online. No proxies."""
+    """Record a council member's attendance, entered by the moderator or by the member online.
+
+    Proxies are not allowed.
+    """
     check_in_all(by, session, [person_id], channel, now)
 
 
@@ -133,7 +140,7 @@ def check_in(by: Actor, session: CouncilSession, person_id: int, channel: str, n
 
 
 class AddMember(Form):
-    """A member's seat."""
+    """Form for giving a member a council seat."""
 
     OPEN_ENDED = ("until_on",)
 
@@ -153,7 +160,7 @@ class AddMember(Form):
 
 
 class EndMember(Form):
-    """The end of a term."""
+    """Form for ending a member's term."""
 
     on = DateField(_l("从哪一天起不再任职"), [required()])
     submit = SubmitField(_l("结束任期"))
@@ -163,12 +170,12 @@ class EndMember(Form):
 
 
 def people_of(tokens: Collection[str]) -> dict[str, int]:
-    """The people behind tokens of the page's own choices: one statement."""
+    """Map the person tokens used in form choices to person ids, in one query."""
     return {token: person for token, (person, _) in named(tokens).items()}
 
 
 def passed_on(place_id: int) -> Sequence[tuple[Motion, str]]:
-    """Motions of a community that wait for the sub-district, with their session's code."""
+    """Return a community's motions that await the sub-district's decision, each with its session code."""
     query = (
         select(Motion, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
@@ -179,12 +186,15 @@ def passed_on(place_id: int) -> Sequence[tuple[Motion, str]]:
 
 
 def decided_about(subject_id: int) -> Sequence[Motion]:
-    """Motions on a subject whose result stands, newest first."""
+    """Return the motions on a subject that have a valid result, newest first."""
     return decided_about_each([subject_id]).get(subject_id, [])
 
 
 def version(code: str) -> str:
-    """Something that changes with every act on a session: one statement."""
+    """Return a hash that changes whenever the council session changes, in one query.
+
+    Raises `Refused` if there is no such session.
+    """
     own = CouncilSession.id
     parts = (
         select(func.max(AgendaItem.state_since)).where(AgendaItem.session_id == own),
@@ -210,7 +220,7 @@ def version(code: str) -> str:
 
 
 def who_took(ref: Subject, act: str) -> Actor:
-    """Whoever last took a step of a subject: what follows from it is journalled as theirs."""
+    """Return the actor of the latest audit entry `act` on a subject, or the scheduler if there is none."""
     db.session.flush()
     query = select(JournalEntry.person_id).where(
         JournalEntry.subject_id == ref.id, JournalEntry.subject_kind == ref.kind, JournalEntry.act == act
@@ -235,7 +245,9 @@ SAMPLE = "名称,单位,数量,单价\r\n"  # zh only
 
 
 def may_advance(proposal: Proposal) -> bool:
-    """Whether the council may advance a proposal: opinions on its text, not too dear, nothing owed (P7)."""
+    """Return whether the council may advance a proposal: it has opinions on its text, an acceptable price and
+    nothing outstanding (P7).
+    """
     return blocked(proposal) is None and not held(proposal)
 
 
@@ -243,7 +255,7 @@ def may_advance(proposal: Proposal) -> bool:
 
 
 def read_items(typed: str) -> tuple[list[Item], list[int]]:
-    """Lines of “name, unit, quantity, unit price”, as typed or pasted from a table; and the lines that are not."""
+    """Parse pasted "name, unit, quantity, unit price" lines; return the items and the numbers of the invalid lines."""
     if not typed.strip():
         return [], []
     found = price_rows.read_prices(pasted(typed))
@@ -259,6 +271,6 @@ KINDS = ("comment", "question")
 
 
 def statement(conversation_id: int, number: int) -> Statement:
-    """One of them, hidden or not; refused (404) when there is none."""
+    """Return a conversation's statement by number, even if hidden. Raises `Refused` (404) if there is none."""
     query = select(Statement).where(Statement.conversation_id == conversation_id, Statement.number == number)
     return require_found(db.session.scalar(query), rules.NO_STATEMENT)

@@ -9,12 +9,12 @@ from micro_projects.web.formatting import ZONE
 # From demo.filling
 
 LAST_YEAR_BEGAN, THIS_YEAR_BEGAN = timedelta(days=400), timedelta(days=33)
-"""For programs of the first release, which played the demo back from today."""
+"""For programs of the first release, which dated the demo back from today."""
 
 
 # From demo.meeting
 
 
 def soon(at: datetime) -> str:
-    """An instant as a date field takes it."""
+    """Format a time as its local date, ``YYYY-MM-DD``, for a date field."""
     return f"{at.astimezone(ZONE):%Y-%m-%d}"

@@ -23,7 +23,9 @@ from micro_projects.kernel.tlog import merkle
 
 
 def pack_lines(facts: Mapping[str, Any]) -> list[Any]:
-    """C1's rules line by line; pages show them in groups (`cycles.pack_table.parts`)."""
+    """Return the cycle rules in a C1 disclosure's facts as a flat list of lines; pages use
+    `cycles.pack_table.parts`.
+    """
     pack = facts.get("pack")
     return pack_table.lines(Pack.said(pack), frozenset(pack)) if pack else []
 
@@ -32,7 +34,7 @@ def pack_lines(facts: Mapping[str, Any]) -> list[Any]:
 
 
 def order(lot: Lot) -> Draw:
-    """Who comes when. Population, root and number are frozen, so no lock is needed."""
+    """Return the result of a random draw. Its inputs are frozen, so no lock is needed."""
     return ordered(lot).draw
 
 
@@ -40,12 +42,12 @@ def order(lot: Lot) -> Draw:
 
 
 def logs() -> Sequence[Log]:
-    """Every log, oldest first."""
+    """Return all public logs, oldest first."""
     return db.session.scalars(select(Log).order_by(Log.id)).all()
 
 
 def corrections(entry: LogEntry) -> tuple[LogEntry | None, Sequence[LogEntry]]:
-    """The entry this one corrects, and those that correct it, in one statement."""
+    """Return the log entry that `entry` corrects (or None) and the entries that correct it, in one query."""
     either = LogEntry.supersedes == entry.index
     if entry.supersedes is not None:
         either = or_(either, LogEntry.index == entry.supersedes)
@@ -56,7 +58,7 @@ def corrections(entry: LogEntry) -> tuple[LogEntry | None, Sequence[LogEntry]]:
 
 
 def root(log_id: int, size: int) -> bytes:
-    """The root of a log's first `size` entries."""
+    """Return the Merkle root of a log's first `size` entries."""
     return with_nodes(log_id, lambda read: merkle.root(size, read))
 
 
@@ -64,19 +66,19 @@ def root(log_id: int, size: int) -> bytes:
 
 
 def part(proposal: Any, actor: Actor | None, now: datetime) -> str:
-    """The words for a proposal's page, where only the proposal is at hand."""
+    """Render the objections to a proposal for its page; `actor` and `now` are unused."""
     return shown(of_subject(proposal.id).objections)
 
 
 # From disclosure.periods.actions
 
 BEFORE = N_("公示%(notice)s到期时没有登记在张贴，截止时间由%(before)s顺延到%(ends)s，由社区工作者补贴。")
-"""As entries of earlier versions say it; the log is read in English too."""
+"""Former wording, retained so that stored log entries can still be translated."""
 
 
 # From disclosure.sheets.queries
 
 
 def newest_notice() -> int:
-    """The id of the newest notice; 0 when there is none."""
+    """Return the id of the newest notice, or 0 if there is none."""
     return newest()[0]

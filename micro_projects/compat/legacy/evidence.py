@@ -11,11 +11,11 @@ from micro_projects.disclosure.facts.view import Block
 from micro_projects.kernel.money import Money
 
 QUIET = ("calendar.", "people.", "roll.", "log.", "uptime.")
-"""Kinds that checks rest on and that tell no part of the story."""
+"""Prefixes of disclosure kinds that verification needs but the timeline omits."""
 
 
 class Step(NamedTuple):
-    """One disclosure, as the story tells it."""
+    """A disclosure in the bundle's timeline."""
 
     log: str
     entry: int
@@ -23,7 +23,7 @@ class Step(NamedTuple):
     at: datetime
     subject: str | None
     sentence: str | None
-    """None: withheld."""
+    """None if redacted."""
     block: Block
     pictures: Sequence[str]
     papers: Sequence[str]
@@ -42,7 +42,7 @@ class Period(NamedTuple):
 
 
 class Posting(NamedTuple):
-    """One line of the ledger."""
+    """A ledger entry."""
 
     number: int
     at: datetime
@@ -56,10 +56,10 @@ class Posting(NamedTuple):
 
 @dataclass
 class Story:
-    """What the page shows, gathered while the log is read."""
+    """The page's content, collected while reading the log."""
 
     title: str = ""
-    """Of the one project or proposal, as last disclosed."""
+    """The latest disclosed title of the bundle's project or proposal."""
     steps: list[Step] = field(default_factory=list)
     others: list[Step] = field(default_factory=list)
     notices: list[Period] = field(default_factory=list)

@@ -22,7 +22,7 @@ from micro_projects.kernel.refusal import N_
 
 
 def is_known(account_id: int, digest: bytes) -> int | None:
-    """The number of the statement that was imported from the same file."""
+    """Return the number of the account's statement imported from a file with this digest, or None."""
     return db.session.scalar(
         select(BankStatement.number).where(
             BankStatement.account_id == account_id, BankStatement.digest == digest
@@ -31,12 +31,12 @@ def is_known(account_id: int, digest: bytes) -> int | None:
 
 
 def count_undecided(account_id: int) -> int:
-    """How many wait."""
+    """Return the number of unmatched bank lines in an account."""
     return counted_undecided([account_id]).get(account_id, 0)
 
 
 def counted_undecided(accounts: Collection[int]) -> dict[int, int]:
-    """How many wait, by account."""
+    """Return the number of unmatched bank lines by account id."""
     query = select(BankLine.account_id, func.count()).where(BankLine.account_id.in_(accounts), unmatched())
     return {row[0]: row[1] for row in db.session.execute(query.group_by(BankLine.account_id))}
 
@@ -45,7 +45,7 @@ def counted_undecided(accounts: Collection[int]) -> dict[int, int]:
 
 
 def asked(mending_id: int) -> Money:
-    """What was asked for a mending and neither returned nor reversed."""
+    """Return the total of a repair's payment requests, excluding returned and reversed ones."""
     query = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.mending_id == mending_id, PaymentRequest.state.not_in(VOID_PAYMENTS)
     )
@@ -56,28 +56,30 @@ def asked(mending_id: int) -> Money:
 
 
 def waiting() -> Sequence[Waiting]:
-    """All that wait in cycles that run, oldest first."""
+    """Return the pending budget top-ups of active cycles, oldest first."""
     return [one for one, strike in to_confirm() if strike is None]
 
 
 # From execution.payments.advance_actions
 
 CAME_BACK = N_("项目%(code)s“%(title)s”：换下的承接单位退回没有挣得的预付款%(amount)s。")
-"""As entries made earlier say it."""
+"""Former wording, retained so that stored log entries can still be translated."""
 
 
 # From execution.payments.conditions
 
 
 def left_to_ask(contract: Contract) -> Money:
-    """What a firm whose contract ended may still ask for: its verified work, with its share of the advance."""
+    """Return what a contractor may still claim after the contract ended: verified work plus its share of the
+    advance.
+    """
     return advance_left(contract) + Money.sum(left for _, left in payment_queries.payables(contract.id))
 
 
 # From execution.payments.reversal_actions
 
 TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再付，退回年度资金。")
-"""As entries made earlier say it."""
+"""Former wording, retained so that stored log entries can still be translated."""
 
 
 # From execution.project.notifications
@@ -85,4 +87,4 @@ TO_POOL = N_("项目%(code)s“%(title)s”决算后冲回的%(amount)s不用再
 ALL_APART_BEFORE = N_(
     "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
 )
-"""Sent no more; the letters that hold it are still read in English."""
+"""No longer sent; retained so that stored notifications can still be translated."""

@@ -26,5 +26,7 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 
 
 def search(terms: Sequence[str], kind: str, path: str, before: int, limit: int) -> Sequence[SearchEntry]:
-    """Entries that contain every term, newest first, before an id (0: from the newest): one statement."""
+    """Return search entries containing every term, newest first, with ids below `before` (0: no limit), in one
+    query.
+    """
     return search_any([terms] if terms else [], [kind] if kind else [], path, before, limit)

@@ -7,7 +7,7 @@ RENAMED = {
     "send": "tell",
     "send_to_followers": "tell_followers",
 }
-"""Today's name in a moved module → the older one."""
+"""Maps a current name in a moved module to its older name."""
 ELSEWHERE: dict[str, dict[str, tuple[str, ...]]] = {
     "community.people.roll.views": {
         "community.people.roll.renewal_views": (
@@ -27,7 +27,7 @@ ELSEWHERE: dict[str, dict[str, tuple[str, ...]]] = {
     "proposals.proposal.rules": {"proposals.proposal.text_fields": ("LONGEST_TITLE", "LONGEST_LINE")},
     "packages": {"moved": ("ROOMS",)},
 }
-"""What left a moved module for another one: module → where → names."""
+"""Names that left a moved module: module → destination → names."""
 ROOMS = (
     *("web", "journal", "places", "people", "files", "letters", "cycles", "notices", "proposals", "conduct"),
     *("deliberation", "viewpoints", "forums", "council", "voting", "funds", "projects", "bank", "oversight"),

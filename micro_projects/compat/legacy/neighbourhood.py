@@ -28,7 +28,7 @@ NO_LIST = Refusal(
 
 
 def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
-    """Not answered in time: disclosed with the office that let it lie, and given to the next."""
+    """Disclose that a service request is overdue, naming the responsible office, and escalate it."""
     note_all_overdue(by, [matter], now)
 
 
@@ -36,7 +36,7 @@ def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
 
 
 def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
-    """Answered matters whose reporter has not said yet whether they are solved."""
+    """Return the person's answered service requests that await their confirmation, earliest deadline first."""
     query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
     return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
 

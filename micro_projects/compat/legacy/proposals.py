@@ -24,7 +24,7 @@ from micro_projects.proposals.proposal.page_queries import newest_and_stopped
 
 
 def d3_released() -> list[Waiting]:
-    """Selected proposals whose D3 let them go, and when."""
+    """Return the selected proposals released by their D3 notice, with the release times."""
     return list(approvals().values())
 
 
@@ -34,14 +34,14 @@ D1_BEFORE = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
     "公示期内，对其中任何一件或对程序，都可以提出异议。"
 )
-"""As entries of earlier versions say it; the log is read in English too."""
+"""Former wording, retained so that stored log entries can still be translated."""
 
 
 # From proposals.proposal.forms
 
 
 def one_of(words: Mapping[str, str], none: Any) -> list[SelectChoice]:
-    """The codes of a list, after the one that says none applies."""
+    """Return select choices for `words` (code to label), preceded by an empty choice labelled `none`."""
     return [SelectChoice("", none), *(SelectChoice(code, _l(word)) for code, word in words.items())]
 
 
@@ -50,17 +50,17 @@ def one_of(words: Mapping[str, str], none: Any) -> list[SelectChoice]:
 APPEALED_BEFORE = N_(
     "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
 )
-"""As letters of earlier versions say it; they are read in English too."""
+"""Former wording, retained so that stored notifications can still be translated."""
 
 CARRIED_BEFORE = N_("“%(title)s”按应急立项，由您经办。公示一天以后开工，请先准备好。")
-"""As letters of earlier versions say it; they are read in English too."""
+"""Former wording, retained so that stored notifications can still be translated."""
 
 
 # From proposals.proposal.page_queries
 
 
 def released_at(proposal_id: int, notice_id: int) -> datetime | None:
-    """When a notice let a proposal go on."""
+    """Return when a notice released its hold on a proposal, or None if it has not."""
     return db.session.scalar(
         select(NoticeSubject.released_at).where(
             NoticeSubject.notice_id == notice_id, NoticeSubject.subject_id == proposal_id
@@ -69,12 +69,12 @@ def released_at(proposal_id: int, notice_id: int) -> datetime | None:
 
 
 def newest_of(person_id: int, most: int = 10) -> Sequence[Proposal]:
-    """A person's own proposals, the newest first: one statement."""
+    """Return a person's own proposals, newest first, in one query."""
     return [proposal for proposal, _stopped in newest_and_stopped(person_id, most)]
 
 
 def counts(cycle_id: int) -> dict[str, int]:
-    """How many submitted proposals of a cycle are in each state: one statement."""
+    """Return the number of a cycle's submitted proposals by state, in one query."""
     return {row[0]: row[1] for row in db.session.execute(*_counts(cycle_id))}
 
 
@@ -82,7 +82,7 @@ _counts = built_once(select_counts)
 
 
 def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime]]:
-    """Selected proposals below a path whose approval was disclosed as overdue."""
+    """Return the selected proposals under an area path whose approval was disclosed as overdue."""
     return owed_queries.owed(path, now).approvals
 
 
@@ -90,7 +90,7 @@ def overdue_approvals(path: str, now: datetime) -> list[tuple[Proposal, datetime
 
 
 def decisions(proposal_id: int) -> Sequence[Decision]:
-    """The decisions on what was resolved, oldest first."""
+    """Return a proposal's approval decisions, oldest first."""
     query = select(Decision).where(Decision.proposal_id == proposal_id)
     return db.session.scalars(query.order_by(Decision.id)).all()
 
@@ -101,4 +101,4 @@ ORDERED_BEFORE = N_(
     "《%(title)s》等不到投票，街道按应急立项，编号%(code)s，从应急预备金里最多花%(estimate)s。"
     "公示一天，没有成立的异议就开工；议事会下次会议决定是否追认。"
 )
-"""As notices of earlier versions say it; they are read in English too."""
+"""Former wording, retained so that stored notices can still be translated."""

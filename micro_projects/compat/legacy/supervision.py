@@ -30,48 +30,48 @@ from micro_projects.web.forms import Form
 
 
 def packs(paths: Sequence[str]) -> dict[int, Pack]:
-    """The rule packs alone."""
+    """Return the cycle rules, by cycle id, for the areas under `paths`."""
     return cycles(paths)[0]
 
 
 def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
-    """What the flags look at of each project, newest first: one statement."""
+    """Return the project data that audit flags examine for the areas under `paths`, newest first, in one query."""
     return with_contracts(paths, by_cycle)[0]
 
 
 def channels(paths: Sequence[str]) -> dict[str, dict[str, int]]:
-    """The votes alone."""
+    """Return each round's vote counts by voting channel, for the areas under `paths`."""
     return counts(paths, ())[0]
 
 
 def last_minute(
     paths: Sequence[str], now: datetime, windows: Sequence[Window] | None = None
 ) -> list[LastMinute]:
-    """The steps alone."""
+    """Return the counts of last-minute steps that audit flags examine, for the areas under `paths`."""
     return counts(paths, cycles(paths)[1] if windows is None else windows)[1]
 
 
 def late_postings(paths: Sequence[str], now: datetime) -> list[LatePosting]:
-    """Notices not reported on the board within a working day."""
+    """Return the notices not reported as posted on the board within a working day."""
     return postings(paths, now)[0]
 
 
 def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
-    """Notices that hung late, and those that hung only just before the step they guard: one statement."""
+    """Return the notices posted late, and those posted only just before the step they hold, in one query."""
     return late_and_hung(posted(paths), now)
 
 
 # From supervision.audits.flags.rules
 
 SOLVED = 60
-"""For programs of the first release; the flag goes by the rule pack's `solved`."""
+"""For programs of the first release; the flag now uses `solved` in the cycle rules."""
 
 
 # From supervision.audits.flags.shown
 
 
 def found(paths: Sequence[str], now: datetime) -> list[Flag]:
-    """Every flag over the places audited, money that left first."""
+    """Return all audit flags for the areas under `paths`, those about money paid out first."""
     return looked(paths, now).flags
 
 
@@ -79,7 +79,7 @@ def found(paths: Sequence[str], now: datetime) -> list[Flag]:
 
 
 def sample(audit_id: int, number: int) -> AuditSample:
-    """One of them; refused (404) when there is none."""
+    """Return an audit's sample by number. Raises `Refused` (404) if there is none."""
     return refusal_found(db.session.get(AuditSample, (audit_id, number)), rules.NO_SAMPLE)
 
 
@@ -87,14 +87,14 @@ def sample(audit_id: int, number: int) -> AuditSample:
 
 
 class Plain(Form):
-    """A button of its own."""
+    """A form without fields, for a single button."""
 
 
 # From supervision.library.forms
 
 
 class LibraryPlain(Form):
-    """A button of its own."""
+    """A form without fields, for a single button."""
 
 
 # From supervision.oversight.rules

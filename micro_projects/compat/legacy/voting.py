@@ -29,7 +29,7 @@ from micro_projects.web.access import permit
 
 
 def person_of(entry_id: int) -> int:
-    """Whose roll entry it is."""
+    """Return the person id of a roll entry."""
     return db.session.get_one(RollEntry, entry_id).person_id
 
 
@@ -37,7 +37,7 @@ def person_of(entry_id: int) -> int:
 
 
 def entered_by(round_id: int, serials: Sequence[str]) -> Mapping[str, list[int]]:
-    """Who has read each of these ballots: one statement for each 500."""
+    """Return the ids of the people who entered each paper ballot, by serial; one query per 500 serials."""
     found: dict[str, list[int]] = {}
     for start in range(0, len(serials), 500):
         query = select(PaperEntry.serial, PaperEntry.by_id).where(
@@ -51,7 +51,9 @@ def entered_by(round_id: int, serials: Sequence[str]) -> Mapping[str, list[int]]
 
 
 def known(round_id: int, serials: Sequence[str]) -> dict[str, bool]:
-    """Which of these serials are of the round, and whether each was cancelled: one statement for each 500."""
+    """Return whether each of these serials was cancelled, omitting those not in the round; one query per 500
+    serials.
+    """
     found: dict[str, bool] = {}
     for start in range(0, len(serials), 500):
         query = select(PaperSerial.serial, PaperSerial.cancelled).where(
@@ -71,7 +73,7 @@ COLUMNS_READ = len(COLUMNS)
 
 
 def rows(data: bytes) -> tuple[list[Row], list[Fault]]:
-    """Every line with something in it, and the lines that cannot be read at all."""
+    """Parse a paper ballot table and return its rows and its unreadable lines."""
     found = table(data)
     return found.rows, found.faults
 
@@ -85,15 +87,19 @@ KEEPER_COLUMNS = 3
 
 
 def import_round(path: str | Path, community: str, by: Actor, now: datetime) -> Round:
-    """Read, count and store a ``.pb`` file, or a round's JSON, as a counted round of `community`, inside one act.
+    """Count a ``.pb`` or JSON round file and store it as a counted round of `community`. Call inside a write
+    transaction.
 
-    Refused when the file cannot be read or counted, or holds an amount that is no whole number of cents.
+    Raises `Refused` if the file cannot be read or counted, or has an amount with fractions of a fen.
     """
     return bring_in(by, places.place(community), read(path), now)
 
 
 def bring_in(by: Actor, place: Place, counted: FileCount, now: datetime, found: Ahead | None = None) -> Round:
-    """Store a counted file: list, cast-vote records, tally, allocation, explanations. `found`: by `ahead`."""
+    """Store a counted file as a round, with its ballots, result and explanations.
+
+    `found` is a precomputed result of `ahead`.
+    """
     permit(by, "round.import", place.id, place.path)
     found = found or ahead(counted)
     round_ = begin(place, counted, now)
@@ -109,7 +115,7 @@ def bring_in(by: Actor, place: Place, counted: FileCount, now: datetime, found: 
 
 
 def stubs(round_id: int, first: int, last: int) -> Sequence[PaperStub]:
-    """The stubs of a range, in order."""
+    """Return a round's paper ballot stubs numbered `first` to `last`, in order."""
     query = select(PaperStub).where(PaperStub.round_id == round_id, PaperStub.number.between(first, last))
     return db.session.scalars(query.order_by(PaperStub.number)).all()
 
@@ -118,20 +124,20 @@ def stubs(round_id: int, first: int, last: int) -> Sequence[PaperStub]:
 
 
 def to_vote(entry_ids: Sequence[int], now: datetime) -> Sequence[Round]:
-    """Open rounds in which one of these entries may vote and has not, soonest end first."""
+    """Return the open rounds in which one of these roll entries may still vote, earliest closing first."""
     return db.session.scalars(select_to_vote(entry_ids, now)).all()
 
 
 # From voting.rounds.telling
 
 LAST_BEFORE = N_("%(place)s的居民投票到%(closes)s截止，您还没有投票。")
-"""Letters of the first release say so; a slip of paper must not."""
+"""Former wording, retained for stored notifications. It must not be printed: it reveals who has not voted."""
 
 
 # From voting.samples.queries
 
 
 def samples_person_of(entry_ids: Sequence[int]) -> dict[int, int]:
-    """Whose roll entries these are."""
+    """Map roll entry ids to person ids."""
     query = select(RollEntry.id, RollEntry.person_id).where(RollEntry.id.in_(entry_ids))
     return {row[0]: row[1] for row in db.session.execute(query)}

@@ -1,4 +1,4 @@
-"""Checkpoints (C2SP tlog-checkpoint): which log, how many entries, which root — the text of a signed note."""
+"""Checkpoints (C2SP tlog-checkpoint): a log's origin, size and root, as the text of a signed note."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Checkpoint:
     size: int
     root: bytes
     extensions: tuple[str, ...] = ()
-    """Lines of other programs; ours has none."""
+    """Extension lines from other implementations; this application writes none."""
 
     def __post_init__(self) -> None:
         lines = (self.origin, *self.extensions)
@@ -33,13 +33,13 @@ class Checkpoint:
             raise note.BadNote("the root is no root of that size")
 
     def text(self) -> str:
-        """The note's text."""
+        """Serialise the checkpoint as the text of a note."""
         lines = (self.origin, str(self.size), b64encode(self.root).decode(), *self.extensions)
         return "".join(f"{line}\n" for line in lines)
 
 
 def parse(text: str) -> Checkpoint:
-    """The checkpoint a note's text is; BadNote when it is none, to the byte."""
+    """Parse a note's text as a checkpoint. Raises `BadNote` unless it is exactly in that format."""
     lines = text.split("\n")
     if len(lines) < 4 or lines.pop():
         raise note.BadNote("a checkpoint has three lines or more, each with its end")
@@ -48,7 +48,7 @@ def parse(text: str) -> Checkpoint:
 
 
 def number(written: str) -> int:
-    """A whole number in ASCII digits without leading zeros, at most 2^63 - 1."""
+    """Parse an ASCII decimal without leading zeros, up to 2^63 - 1. Raises `BadNote` otherwise."""
     if not (written.isascii() and written.isdigit()) or len(written) > len(str(LARGEST)):
         raise note.BadNote("not a whole number")
     if written[0] == "0" and written != "0":

@@ -1,7 +1,8 @@
-"""Cosignatures of witnesses (C2SP tlog-cosignature, ``cosignature/v1``): this tree, extended and never rewritten, then.
+"""Witness cosignatures (C2SP tlog-cosignature, ``cosignature/v1``), attesting that a log only grew up to a given
+time.
 
-A witness signs a checkpoint's text with the time in front of it; the line stands among the note's signatures.
-Its key has a type of its own (0x04), so that no log's signature passes for a witness's.
+A witness signs a timestamp and the checkpoint text, and the line joins the note's signatures. Witness keys have
+their own type (0x04), so a log's signature cannot pass for a witness's.
 """
 
 from __future__ import annotations
@@ -30,16 +31,16 @@ class Verifier:
 
     @property
     def key_hash(self) -> bytes:
-        """The key's id, which binds its type too."""
+        """Return the 4-byte key id, derived from the name, type and key."""
         return note.key_hash(self.name, ED25519_V1, self.public)
 
     @property
     def line(self) -> str:
-        """The key line, type 0x04."""
+        """Return the public key line, with type 0x04."""
         return note.key_line(self.name, ED25519_V1, self.public)
 
     def verify(self, text: bytes, signature: bytes) -> bool:
-        """Whether `signature` (time ‖ 64 bytes) is this witness's over the checkpoint `text`."""
+        """Return whether `signature` (timestamp ‖ 64 bytes) is this witness's signature of the checkpoint `text`."""
         if len(signature) != _TIME_BYTES + note.SIGNATURE_BYTES:
             return False
         at = int.from_bytes(signature[:_TIME_BYTES], "big")
@@ -47,18 +48,20 @@ class Verifier:
 
 
 def parse_key(line: str) -> Verifier:
-    """The witness's key of a key line (type 0x04)."""
+    """Parse a witness's public key line (type 0x04). Raises `BadNote` if it is invalid."""
     return Verifier(*note.parse_key_of(line, ED25519_V1))
 
 
 def message(text: bytes, at: int) -> bytes:
-    """What is signed: two lines, then the whole text of the checkpoint."""
+    """Return the bytes a witness signs: a header, the Unix time `at` and the checkpoint text."""
     return b"cosignature/v1\ntime %d\n" % at + text
 
 
 def sign(text: str, name: str, private: bytes, at: int) -> str:
-    """The signature line (with newline) of witness `name` over a checkpoint's text, `at` seconds since 1970."""
-    checkpoint.parse(text)  # a witness never signs anything else
+    """Return the cosignature line (with newline) of the witness `name` for a checkpoint's text at the Unix time
+    `at`.
+    """
+    checkpoint.parse(text)  # a witness signs only valid checkpoints
     if not 0 < at <= LATEST:
         raise note.BadNote("no time")
     verifier = Verifier(name, note.public_of(private))
@@ -67,7 +70,10 @@ def sign(text: str, name: str, private: bytes, at: int) -> str:
 
 
 def verify(line: str, text: str, verifiers: Iterable[Verifier]) -> tuple[Verifier, int]:
-    """Which of the witnesses signed the checkpoint `text` with `line`, and when (seconds). BadNote otherwise."""
+    """Verify a cosignature line for the checkpoint `text` and return its witness and Unix time.
+
+    Raises `BadNote` if it is invalid or the witness is unknown.
+    """
     one = note.parse_signature(line.removesuffix("\n"))
     for verifier in verifiers:
         if (verifier.name, verifier.key_hash) == (one.name, one.key_hash):
@@ -78,7 +84,7 @@ def verify(line: str, text: str, verifiers: Iterable[Verifier]) -> tuple[Verifie
 
 
 def time_of(signature: note.Signature) -> int:
-    """The time a cosignature says, unchecked."""
+    """Return a cosignature's Unix time without verifying the signature."""
     if len(signature.signature) != _TIME_BYTES + note.SIGNATURE_BYTES:
         raise note.BadNote("a cosignature is a time and 64 bytes")
     return int.from_bytes(signature.signature[:_TIME_BYTES], "big")

@@ -1,8 +1,8 @@
-"""The log's Merkle tree, hashed as RFC 6962 §2.1 and RFC 9162 §2.1 say; pure functions over stored nodes.
+"""The log's Merkle tree (RFC 6962 §2.1, RFC 9162 §2.1), as pure functions over stored nodes.
 
-A *complete* node `(level, index)` is the hash over the leaves from `index·2^level` up to
-`(index+1)·2^level`; level 0 is the leaf hashes. Complete nodes never change, so they are what is stored;
-the ragged right edge is worked out when asked. Every function reads O(log size) nodes.
+A *complete* node `(level, index)` hashes the leaves from `index·2^level` up to `(index+1)·2^level`; level 0 holds
+the leaf hashes. Only complete nodes are stored, since they never change; the right edge is computed on demand.
+Every function reads O(log size) nodes.
 """
 
 from __future__ import annotations
@@ -20,19 +20,19 @@ EMPTY_ROOT = sha256(b"").digest()
 
 
 def leaf_hash(entry: bytes) -> bytes:
-    """SHA-256(0x00 ‖ entry). The prefix keeps a node from passing for an entry."""
+    """Return SHA-256(0x00 ‖ entry). The prefix stops an interior node from passing for a leaf."""
     return sha256(b"\x00" + entry).digest()
 
 
 def node_hash(left: bytes, right: bytes) -> bytes:
-    """SHA-256(0x01 ‖ left ‖ right)."""
+    """Return SHA-256(0x01 ‖ left ‖ right)."""
     return sha256(b"\x01" + left + right).digest()
 
 
 def appended(index: int, leaf: bytes, read: Read) -> list[tuple[int, int, bytes]]:
-    """The complete nodes that appending the leaf hash `leaf` at `index` makes, itself first, upwards.
+    """Return the new complete nodes (level, index, hash), bottom up, from appending the hash `leaf` at `index`.
 
-    `read` must know the tree of size `index`; the caller stores what comes back, all of it.
+    `read` must cover the tree of size `index`. The caller stores all the returned nodes.
     """
     made = [(0, index, leaf)]
     level = 0
@@ -44,12 +44,12 @@ def appended(index: int, leaf: bytes, read: Read) -> list[tuple[int, int, bytes]
 
 
 def root(size: int, read: Read) -> bytes:
-    """The root of the first `size` leaves."""
+    """Return the Merkle root of the first `size` leaves."""
     return _over(0, size, read) if size else EMPTY_ROOT
 
 
 def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
-    """The complete subtrees a tree of `size` is made of, largest first: their level and hash."""
+    """Return (level, hash) for the complete subtrees that make up a tree of `size` leaves, largest first."""
     made, start = [], 0
     for level in reversed(range(size.bit_length())):
         if size >> level & 1:
@@ -59,9 +59,9 @@ def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
 
 
 def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) -> bytes:
-    """The root over all leaf hashes, kept in O(log n) memory: for whoever holds the entries.
+    """Compute the Merkle root from a stream of leaf hashes in O(log n) memory.
 
-    `after`: the peaks of the tree that the leaves are appended to.
+    `after` gives the `peaks` of an existing tree to append the leaves to.
     """
     edge = list(after)
     for leaf in leaves:
@@ -74,7 +74,10 @@ def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) ->
 
 
 def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
-    """PATH(index, D[size]) of RFC 9162 §2.1.3.1, nearest sibling first. ValueError outside the tree."""
+    """Return the inclusion proof of leaf `index` (RFC 9162 §2.1.3.1), nearest sibling first.
+
+    Raises `ValueError` if it is outside the tree.
+    """
     if not 0 <= index < size:
         raise ValueError(f"entry {index} is not in a tree of {size}")
     path: list[bytes] = []
@@ -91,9 +94,10 @@ def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
 
 
 def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
-    """PROOF(old, D[new]) of RFC 9162 §2.1.4.1; empty from an empty tree or to itself.
+    """Return the consistency proof between tree sizes `old` and `new` (RFC 9162 §2.1.4.1); empty if `old` is 0 or
+    `new`.
 
-    ValueError unless 0 ≤ old ≤ new.
+    Raises `ValueError` unless 0 ≤ old ≤ new.
     """
     if not 0 <= old <= new:
         raise ValueError(f"no tree of {new} extends one of {old}")
@@ -109,13 +113,15 @@ def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
         else:
             path.append(_over(start, middle, read))
             start = middle
-    if start:  # the old tree was split: its last part has to be shown as well
+    if start:  # the old tree is not one complete subtree, so include its last part
         path.append(_over(start, end, read))
     return path[::-1]
 
 
 def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes], root_hash: bytes) -> bool:
-    """Whether `proof` shows leaf hash `leaf` at `index` under the root of `size` (RFC 9162 §2.1.3.2)."""
+    """Return whether `proof` shows the hash `leaf` at `index` in the tree of `size` with `root_hash` (RFC 9162
+    §2.1.3.2).
+    """
     if not 0 <= index < size or not _hashes(leaf, root_hash, *proof):
         return False
     node, last, made = index, size - 1, leaf
@@ -133,9 +139,9 @@ def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes],
 
 
 def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, proof: Sequence[bytes]) -> bool:
-    """Whether `proof` shows that the tree of `new` extends that of `old` (RFC 9162 §2.1.4.2).
+    """Return whether `proof` shows that the tree of size `new` extends that of size `old` (RFC 9162 §2.1.4.2).
 
-    Every tree extends the empty one, whose root must then be EMPTY_ROOT.
+    Every tree extends the empty one, whose root must be `EMPTY_ROOT`.
     """
     if not 0 <= old <= new or not _hashes(old_root, new_root, *proof):
         return False
@@ -153,7 +159,7 @@ def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, pro
 
 
 def _walk(path: Sequence[bytes], node: int, last: int, old_root: bytes, new_root: bytes) -> bool:
-    """Climb from `path[0]`, building the old and the new root at once."""
+    """Recompute both roots from a consistency proof and return whether they match."""
     was = now = path[0]
     for sibling in path[1:]:
         if not last:
@@ -169,12 +175,12 @@ def _walk(path: Sequence[bytes], node: int, last: int, old_root: bytes, new_root
 
 
 def _split(size: int) -> int:
-    """The largest power of two below `size` (≥ 2): where a tree divides."""
+    """Return the largest power of two below `size` (≥ 2), which is the size of the left subtree."""
     return 1 << ((size - 1).bit_length() - 1)
 
 
 def _over(start: int, end: int, read: Read) -> bytes:
-    """The hash over leaves `start` up to `end`; `start` is where some subtree of that size begins."""
+    """Return the hash of the leaves from `start` up to `end`; `start` must be aligned to a subtree of that size."""
     peaks: list[bytes] = []
     while start < end:
         level = (end - start).bit_length() - 1
@@ -184,7 +190,7 @@ def _over(start: int, end: int, read: Read) -> bytes:
 
 
 def _folded(peaks: Sequence[bytes]) -> bytes:
-    """Complete subtrees, left to right, joined from the right."""
+    """Combine complete subtree hashes, given left to right, into one root."""
     made = peaks[-1]
     for left in reversed(peaks[:-1]):
         made = node_hash(left, made)

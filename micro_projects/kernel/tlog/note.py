@@ -1,7 +1,7 @@
-"""Signed notes (C2SP signed-note): a text, an empty line, and one signature line for each key that signed it.
+"""Signed notes (C2SP signed-note): a text, an empty line, and one signature line per key.
 
-Ed25519 only (signature type 0x01). Cosignatures of witnesses are lines of the same form with a type of their
-own: module `cosignature`. Whatever is not exactly of the form is a `BadNote`; nothing is mended.
+Only Ed25519 (type 0x01) is supported here; see `cosignature` for witnesses. Parsing is strict: any deviation raises
+`BadNote`.
 """
 
 from __future__ import annotations
@@ -28,22 +28,22 @@ SECRET = "PRIVATE+KEY+"
 
 
 class BadNote(ValueError):  # noqa: N818 - reads as what it says
-    """Not a note, or one that no known key signed: one line that says which."""
+    """A note, key or signature is malformed or fails verification."""
 
 
 class Verifies(Protocol):
-    """Whatever can check one kind of signature line."""
+    """A public key that can verify signature lines."""
 
     @property
     def name(self) -> str:
-        """The key's name, as its lines begin."""
+        """Return the key's name, as it appears in signature lines."""
 
     @property
     def key_hash(self) -> bytes:
-        """The key's id: 4 bytes."""
+        """Return the 4-byte key id."""
 
     def verify(self, text: bytes, signature: bytes) -> bool:
-        """Whether `signature` (what follows the id) is this key's over `text`."""
+        """Return whether `signature` (the bytes after the key id) is this key's signature of `text`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,16 +60,16 @@ class Verifier:
 
     @property
     def key_hash(self) -> bytes:
-        """The key's id: 4 bytes that also bind its name and type."""
+        """Return the 4-byte key id, derived from the name, type and key."""
         return key_hash(self.name, ED25519, self.public)
 
     @property
     def line(self) -> str:
-        """The key line: ``name+id+base64(type ‖ key)``."""
+        """Return the public key line: ``name+id+base64(type ‖ key)``."""
         return key_line(self.name, ED25519, self.public)
 
     def verify(self, text: bytes, signature: bytes) -> bool:
-        """Whether `signature` (64 bytes) is this key's over `text`."""
+        """Return whether `signature` (64 bytes) is this key's signature of `text`."""
         return ed25519_verifies(self.public, text, signature)
 
 
@@ -90,41 +90,41 @@ class Signer:
 
     @property
     def secret_line(self) -> str:
-        """How the private half is kept in a file: ``PRIVATE+KEY+name+id+base64(type ‖ seed)``."""
+        """Return the private key in its file format: ``PRIVATE+KEY+name+id+base64(type ‖ seed)``."""
         encoded = b64encode(bytes([ED25519]) + self.private).decode()
         return f"{SECRET}{self.name}+{self.key_hash.hex()}+{encoded}"
 
     @property
     def verifier(self) -> Verifier:
-        """Its public half."""
+        """Return the matching public key."""
         return Verifier(self.name, public_of(self.private))
 
     @property
     def key_hash(self) -> bytes:
-        """The id of its public half."""
+        """Return the 4-byte id of the public key."""
         return self.verifier.key_hash
 
     @property
     def line(self) -> str:
-        """The key line of its public half."""
+        """Return the public key line."""
         return self.verifier.line
 
     def sign(self, text: bytes) -> bytes:
-        """The 64-byte signature over `text`."""
+        """Return the 64-byte Ed25519 signature of `text`."""
         return ed25519_signature(self.private, text)
 
 
 class Signature(NamedTuple):
-    """One signature line, taken apart. Nothing is said about whether it is right."""
+    """A parsed but unverified signature line."""
 
     name: str
     key_hash: bytes
     signature: bytes
-    """What follows the id."""
+    """The bytes after the key id."""
 
     @property
     def line(self) -> str:
-        """The line, with its newline."""
+        """Return the serialised signature line, with its newline."""
         return signature_line(self.name, self.key_hash, self.signature)
 
 
@@ -136,13 +136,13 @@ class Note(NamedTuple):
     verified: list[str]
     """Names of the known keys whose signatures were checked, in the order of the lines."""
     signatures: list[Signature]
-    """Every line, of unknown keys too."""
+    """All signature lines, including those of unknown keys."""
     keys: list[Verifies]
-    """The known keys of `verified`."""
+    """The verifiers named in `verified`."""
 
 
 def sign(text: str, signers: Sequence[Signer]) -> str:
-    """The note of `text`, signed by each of `signers`. BadNote for a text that cannot be one."""
+    """Return `text` as a note signed by each of `signers`. Raises `BadNote` for invalid text or no signers."""
     _check_text(text)
     if not signers:
         raise BadNote("a note needs a signature")
@@ -151,7 +151,10 @@ def sign(text: str, signers: Sequence[Signer]) -> str:
 
 
 def open_note(raw: str | bytes, verifiers: Iterable[Verifies]) -> Note:
-    """Take a note apart and check it. BadNote unless it is of the form, a known key signed it, and none falsely."""
+    """Parse and verify a note.
+
+    Raises `BadNote` if it is malformed, no known key signed it, or a known key's signature is wrong.
+    """
     text, signatures = split(raw)
     known = {(v.name, v.key_hash): v for v in verifiers}
     by: list[Verifies] = []
@@ -170,7 +173,7 @@ def open_note(raw: str | bytes, verifiers: Iterable[Verifies]) -> Note:
 
 
 def split(raw: str | bytes) -> tuple[str, list[Signature]]:
-    """Text and signature lines, unchecked: only that it is of the form."""
+    """Split a note into its text and signatures without verifying them. Raises `BadNote` if it is malformed."""
     whole = _decoded(raw)
     at = whole.rfind("\n\n")
     if at < 0:
@@ -188,7 +191,7 @@ def split(raw: str | bytes) -> tuple[str, list[Signature]]:
 
 
 def parse_signature(line: str) -> Signature:
-    """One signature line (without its newline), taken apart."""
+    """Parse one signature line (without its newline). Raises `BadNote` if it is malformed."""
     if not line.startswith(DASH):
         raise BadNote("a signature line begins with an em dash and a space")
     name, gap, encoded = line.removeprefix(DASH).partition(" ")
@@ -202,17 +205,20 @@ def parse_signature(line: str) -> Signature:
 
 
 def signature_line(name: str, key_hash: bytes, signature: bytes) -> str:
-    """A signature line, with its newline."""
+    """Format a signature line, with its newline."""
     return f"{DASH}{name} {b64encode(key_hash + signature).decode()}\n"
 
 
 def parse_key(line: str) -> Verifier:
-    """The log key of a key line (type 0x01, no newline)."""
+    """Parse a log's public key line (type 0x01, no newline). Raises `BadNote` if it is invalid."""
     return Verifier(*parse_key_of(line, ED25519))
 
 
 def parse_secret(line: str) -> Signer:
-    """The signer of a kept secret line; BadNote when its id is not that of the key."""
+    """Parse a private key line (see `Signer.secret_line`).
+
+    Raises `BadNote` if it is malformed or its id does not match.
+    """
     name, shown, data = _key_parts(line.removeprefix(SECRET), ED25519)
     signer = Signer(name, data)
     if not line.startswith(SECRET) or shown != signer.key_hash.hex():
@@ -221,7 +227,10 @@ def parse_secret(line: str) -> Signer:
 
 
 def parse_key_of(line: str, kind: int) -> tuple[str, bytes]:
-    """Name and 32 bytes of a key line whose type is `kind`; BadNote when its id is not its own."""
+    """Return the name and public key of a key line of type `kind`.
+
+    Raises `BadNote` if it is malformed or its id does not match.
+    """
     name, shown, data = _key_parts(line, kind)
     if shown != key_hash(name, kind, data).hex():
         raise BadNote("the id is not that of the key")
@@ -241,24 +250,26 @@ def _key_parts(line: str, kind: int) -> tuple[str, str, bytes]:
 
 
 def key_hash(name: str, kind: int, public: bytes) -> bytes:
-    """SHA-256(name ‖ newline ‖ type ‖ key), its first 4 bytes."""
+    """Return the key id: the first 4 bytes of SHA-256(name ‖ newline ‖ type ‖ key)."""
     return sha256(name.encode() + b"\n" + bytes([kind]) + public).digest()[:HASH_BYTES]
 
 
 def key_line(name: str, kind: int, public: bytes) -> str:
-    """``name+id+base64(type ‖ key)``."""
+    """Format a public key line: ``name+id+base64(type ‖ key)``."""
     encoded = b64encode(bytes([kind]) + public).decode()
     return f"{name}+{key_hash(name, kind, public).hex()}+{encoded}"
 
 
 def fingerprint(public: bytes) -> str:
-    """A key's fingerprint as printed on paper and read aloud: 16 bytes of SHA-256, hexadecimal, in groups of eight."""
+    """Return a public key's printable fingerprint: the first 16 bytes of its SHA-256, as four groups of hex digits."""
     digits = sha256(public).hexdigest()[:32]
     return " ".join(digits[n : n + 8] for n in range(0, 32, 8))
 
 
 def check_name(name: str) -> None:
-    """BadNote unless `name` can name a key: no spaces, no plus, no control characters."""
+    """Raise `BadNote` unless `name` is a valid key name: 1 to 255 bytes, without spaces, plus signs or control
+    characters.
+    """
     if not name or len(name.encode()) > MOST_NAME:
         raise BadNote(f"a key's name has 1 to {MOST_NAME} bytes")
     if any(c.isspace() or c == "+" or c < " " for c in name):
@@ -266,7 +277,7 @@ def check_name(name: str) -> None:
 
 
 def strict_base64(encoded: str) -> bytes:
-    """Standard base64 with its padding, in the one way it is written."""
+    """Decode canonical, padded base64. Raises `BadNote` for any other spelling."""
     try:
         data = b64decode(encoded, validate=True)
     except (NotBase64, ValueError):
@@ -277,17 +288,17 @@ def strict_base64(encoded: str) -> bytes:
 
 
 def public_of(private: bytes) -> bytes:
-    """The public key (32 bytes) of a seed."""
+    """Return the 32-byte Ed25519 public key for a private seed."""
     return Ed25519PrivateKey.from_private_bytes(private).public_key().public_bytes_raw()
 
 
 def ed25519_signature(private: bytes, message: bytes) -> bytes:
-    """RFC 8032."""
+    """Sign `message` with an Ed25519 private seed (RFC 8032)."""
     return Ed25519PrivateKey.from_private_bytes(private).sign(message)
 
 
 def ed25519_verifies(public: bytes, message: bytes, signature: bytes) -> bool:
-    """RFC 8032; False as well for bytes that are no key or no signature."""
+    """Return whether an Ed25519 signature (RFC 8032) is valid; a malformed key or signature gives False."""
     if len(signature) != SIGNATURE_BYTES:
         return False
     try:

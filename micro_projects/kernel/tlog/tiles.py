@@ -23,12 +23,12 @@ _PATH = re.compile(
 
 
 class BadTile(ValueError):  # noqa: N818 - reads as what it says
-    """Not a path of a tile, or not a bundle of entries."""
+    """A tile's path or content is malformed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Tile:
-    """One tile: `width` 256 when it is full."""
+    """A tile's coordinates; `width` is 256 for a full tile."""
 
     level: int
     index: int
@@ -36,22 +36,22 @@ class Tile:
 
     @property
     def path(self) -> str:
-        """Where it is, below the log's address."""
+        """Return the tile's path relative to the log's URL."""
         return path(self.level, self.index, self.width)
 
     @property
     def is_bundle(self) -> bool:
-        """Whether it holds entries, not hashes."""
+        """Return whether the tile holds entries rather than hashes."""
         return self.level == ENTRIES
 
     def nodes(self) -> tuple[int, range]:
-        """The tree's level, and the nodes of it that this tile holds (of a bundle: the entries)."""
+        """Return the tree level and the range of node indexes (entry indexes for a bundle) in this tile."""
         first = self.index * WIDTH
         return max(self.level, 0) * HEIGHT, range(first, first + self.width)
 
 
 def path(level: int, index: int, width: int = WIDTH) -> str:
-    """Where a tile is: ``tile/0/x001/234.p/5``."""
+    """Return a tile's path, such as ``tile/0/x001/234.p/5``. Raises `BadTile` if a coordinate is out of range."""
     if not (ENTRIES <= level <= TOP and 0 <= index <= LARGEST and 1 <= width <= WIDTH):
         raise BadTile(f"no tile {level}/{index} of width {width}")
     groups = [f"{index % 1000:03d}"]
@@ -63,7 +63,7 @@ def path(level: int, index: int, width: int = WIDTH) -> str:
 
 
 def parse_path(written: str) -> Tile:
-    """The tile of a path; BadTile unless it is written in the one way there is."""
+    """Parse a tile path. Raises `BadTile` unless it is in canonical form."""
     found = _PATH.fullmatch(written) if len(written) < 128 else None
     if found is None:
         raise BadTile("not the path of a tile")
@@ -76,18 +76,18 @@ def parse_path(written: str) -> Tile:
 
 
 def width(level: int, index: int, size: int) -> int:
-    """How much of a tile there is in a log of `size`: 256 full, 0 nothing."""
+    """Return how many items a tile has in a log of `size` entries, from 0 (absent) to 256 (full)."""
     there = size >> (max(level, 0) * HEIGHT)
     return max(0, min(WIDTH, there - index * WIDTH))
 
 
 def within(tile: Tile, size: int) -> bool:
-    """Whether a log of `size` has it: full, or as some earlier size made it partial."""
+    """Return whether a log of `size` entries contains the tile, including partial tiles of earlier sizes."""
     return 0 < tile.width <= width(tile.level, tile.index, size)
 
 
 def all_tiles(size: int) -> Iterator[Tile]:
-    """Every hash tile of a log of `size`, level by level from the leaves."""
+    """Yield every hash tile of a log of `size` entries, level by level from the leaves."""
     for level in range(TOP + 1):
         there = size >> (level * HEIGHT)
         if not there:
@@ -96,17 +96,20 @@ def all_tiles(size: int) -> Iterator[Tile]:
 
 
 def all_paths(size: int) -> Iterator[str]:
-    """The paths of `all_tiles`."""
+    """Yield the path of every hash tile of a log of `size` entries."""
     return (tile.path for tile in all_tiles(size))
 
 
 def bundles(size: int) -> Iterator[Tile]:
-    """Every bundle of entries of a log of `size`."""
+    """Yield every entry bundle tile of a log of `size` entries."""
     return _row(ENTRIES, size)
 
 
 def bundle(entries: Iterable[bytes]) -> bytes:
-    """Entries one after the other, each behind its length as a big-endian uint16."""
+    """Serialise entries as a bundle, each prefixed with its big-endian uint16 length.
+
+    Raises `BadTile` if one is too long.
+    """
     made = bytearray()
     for entry in entries:
         if len(entry) > MOST_ENTRY:
@@ -116,7 +119,7 @@ def bundle(entries: Iterable[bytes]) -> bytes:
 
 
 def parse_bundle(data: bytes) -> list[bytes]:
-    """The entries of a bundle: 1 to 256, and nothing after them."""
+    """Split a bundle into its 1 to 256 entries. Raises `BadTile` if it is malformed."""
     entries: list[bytes] = []
     at = 0
     while at < len(data):
@@ -131,7 +134,7 @@ def parse_bundle(data: bytes) -> list[bytes]:
 
 
 def hashes(data: bytes) -> Sequence[bytes]:
-    """The hashes of a tile: 1 to 256 of 32 bytes."""
+    """Split a tile into its 1 to 256 hashes of 32 bytes. Raises `BadTile` if it is malformed."""
     count, rest = divmod(len(data), 32)
     if rest or not 1 <= count <= WIDTH:
         raise BadTile(f"a tile of {len(data)} bytes")

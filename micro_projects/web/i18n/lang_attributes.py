@@ -1,4 +1,4 @@
-"""An English page says which of its words are Chinese (``lang``): who has it read aloud hears them as such."""
+"""Add ``lang="zh"`` to Chinese text in English pages, so that screen readers pronounce it correctly."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ _PIECE = re.compile(
     rf"|>{_TEXT}",
     re.S,
 )
-"""What is left as it is; an element with nothing but text; text beside elements.
+"""Matches an element to skip, an element containing only text, or text between elements.
 
-Each begins at a bracket and takes no step back: every English page is searched from end to end.
+Each branch starts at a bracket and avoids backtracking, because every English page is scanned in full.
 """
 _RUN = re.compile(rf"[{_HAN}](?:[{_HAN}{_MARKS}]*[{_HAN}。！？；：，、）”])?")
 _LATIN = re.compile(r"[A-Za-z]{2}")
 
 
 def marked(html: str) -> str:
-    """`html` with its Chinese marked."""
+    """Return `html` with its Chinese text marked ``lang="zh"``."""
     return _PIECE.sub(_mark, html)
 
 

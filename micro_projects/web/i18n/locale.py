@@ -1,4 +1,4 @@
-"""Chinese first: message ids are Chinese. English comes from translations/en/**.po, read when first asked for."""
+"""Language selection and translation. Message ids are Chinese; English is loaded lazily from translations/en/."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ _COUNTED = re.compile(r"%\((\w+)\)[ds]|\{([^{|}]*)\|([^{|}]*)\}")
 
 
 class Counted(str):
-    """English whose words follow the number before them: ``%(n)d {person has|people have}``. Unfilled, the plural."""
+    """An English message with inline plurals: ``%(n)d {person has|people have}``.
+
+    Its plain value is the plural form.
+    """
 
     __slots__ = ("written",)
     written: str
 
     def agreeing(self, values: Mapping[str, object]) -> str:
-        """Its words for these numbers; its places still to be filled."""
+        """Return the message with singular or plural chosen for `values`; placeholders remain unfilled."""
         return _agreeing(self.written, values)
 
     def __mod__(self, values: Any) -> str:
@@ -62,10 +65,10 @@ def _counted(written: str) -> Counted:
 
 
 class _English(Translations):
-    """Chinese has no plural, and a message may count several things: gettext's own plural forms do for few."""
+    """The English catalogue, with inline plurals because one message may count several things."""
 
     def gettext(self, message: str) -> str:
-        """A message's English."""
+        """Return the English translation, as `Counted` if it has inline plurals."""
         found = super().gettext(message)
         return _counted(found) if "|" in found and found is not message else found
 
@@ -84,33 +87,34 @@ _english_of = cache(_read)
 
 
 def in_english(msgid: str, file: str = "") -> str:
-    """A message's English, whatever language is asked for: for what is printed in both.
+    """Return a message's English translation regardless of the request's language, for bilingual output.
 
-    `file`, below translations/en, is the only one to be read: all of them take 4 MiB and half a second.
+    `file` restricts loading to that file under translations/en; loading all takes 4 MiB and half a second.
     """
     found: str = (_english_of(file) if file else _english()).gettext(msgid)
     return found
 
 
 _AS_WRITTEN = NullTranslations()
-_g: Callable[[], Any] = g._get_current_object  # asked at every message: without the proxy in between
+_g: Callable[[], Any] = g._get_current_object  # bypasses the proxy, as this runs for every message
 
 
 class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
-    """The one domain: English from its files, Chinese as written."""
+    """The Flask-Babel domain: English from the catalogue, Chinese from the message ids."""
 
     def get_translations(self) -> Any:
-        """The catalogue of the request's language."""
         return catalogue()
 
 
 def catalogue() -> NullTranslations:
-    """What says a message in the request's language."""
+    """Return the translations for the request's language."""
     return _english() if language() == "en" else _AS_WRITTEN
 
 
 def language() -> str:
-    """``zh`` or ``en``: chosen by the person (cookie), else what their browser asks for, else the setting."""
+    """Return ``zh`` or ``en``: from the cookie, else Accept-Language, else the LOCALE setting; ``zh`` outside a
+    request.
+    """
     if not has_request_context():
         return "zh"
     said: str | None = _g().get("language")
@@ -122,7 +126,9 @@ def language() -> str:
 
 
 def _asked_for() -> str:
-    """The first that we speak, of whichever country: werkzeug would put a later ``en`` before ``zh-CN``."""
+    """Return the first supported Accept-Language, ignoring regions; Werkzeug would prefer a later ``en`` to
+    ``zh-CN``.
+    """
     asked = (re.split("[-_]", tag.lower())[0] for tag, quality in request.accept_languages if quality)
     usual: str = current_app.extensions["settings"].locale
     return next((one for one in asked if one in LOCALES), usual)
@@ -130,7 +136,7 @@ def _asked_for() -> str:
 
 @contextmanager
 def force_chinese() -> Iterator[None]:
-    """Inside, everything is said in Chinese, the binding language, whoever asked: for what is printed or kept."""
+    """Use Chinese, the legally binding language, inside the block; for printed or stored text."""
     if not has_request_context():
         yield
         return
@@ -143,7 +149,7 @@ def force_chinese() -> Iterator[None]:
 
 
 def init(app: Any) -> None:
-    """Set up Flask-Babel with our catalogue."""
+    """Set up Flask-Babel, and mark Chinese text in English HTML responses."""
     babel = Babel(app, locale_selector=lambda: LOCALES[language()])
     babel.domain_instance = Catalogue()
 

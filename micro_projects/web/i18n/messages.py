@@ -1,4 +1,4 @@
-"""The plain sentence every disclosure begins with: what, how much, when, what you can do until when."""
+"""Translatable messages that are stored as a message id plus values, such as the summary of a disclosure."""
 
 from __future__ import annotations
 
@@ -17,43 +17,43 @@ from micro_projects.web.formatting import day, last_minute, moment
 
 @dataclass(frozen=True, slots=True)
 class Sentence:
-    """A Chinese message id and what fills it: text, numbers, `Money`, instants, other sentences (one, or a row)."""
+    """A Chinese message id with its placeholder values: text, numbers, `Money`, datetimes or nested sentences."""
 
     msgid: str
     facts: Mapping[str, Any] = field(default_factory=dict)
     entry: str = field(default="", compare=False)
-    """Where it stands in the log (``1-17``: the log's key, the index), for who hears that it was disclosed."""
+    """Its position in the public log (``1-17``: log key and index), for subscribers to the disclosure event."""
 
     def kept(self) -> dict[str, Any]:
-        """Its facts as canonical JSON values."""
+        """Return the placeholder values in canonical JSON form, for storage."""
         return {name: _keep(value) for name, value in self.facts.items()}
 
     def chinese(self) -> str:
-        """The binding text."""
+        """Render the message in Chinese, the binding text."""
         return format_message(self.msgid, self.kept(), "zh")
 
 
 @unpacks_until("text_hash")
 class AgendaDue(NamedTuple):
-    """Something that waits for a motion of the council: about what, and the motion's text."""
+    """An item awaiting a council motion: its subject, motion code, title and motion text."""
 
     subject: Subject
     code: str
     title: Sentence
     text: Sentence
     text_hash: bytes | None = None
-    """SHA-256 of the papers it rests on: a proposal's text, a rule pack, what a round froze."""
+    """SHA-256 of the underlying document: a proposal's text, the cycle rules or a round's frozen data."""
     until: datetime | None = None
-    """By when the council has to have decided, where the procedure names a day."""
+    """The council's deadline, if the procedure sets one."""
 
 
 def build_message(msgid: str, **facts: Any) -> Sentence:
-    """A sentence: ``say(N_("…%(title)s…"), title=…)``."""
+    """Return a `Sentence` for later rendering: ``build_message(N_("…%(title)s…"), title=…)``."""
     return Sentence(msgid, facts)
 
 
 def format_message(text: str, kept: Mapping[str, Any], lang: str) -> str:
-    """`text` (already in `lang`) with kept facts shown in that language."""
+    """Fill the already translated `text` with stored values (see `Sentence.kept`), formatted for `lang`."""
     return text % {name: _show(value, lang) for name, value in kept.items()} if kept else text
 
 
@@ -84,5 +84,6 @@ def _show(value: Any, lang: str) -> Any:
         return last_minute(datetime.fromisoformat(value["instant"]), lang=lang)
     if "day" in value:
         at = datetime.fromisoformat(value["day"])
-        return day(at if at.tzinfo else at.date(), lang=lang)  # a plain day is not of the machine's zone
+        # a plain date must not be converted from the host's zone
+        return day(at if at.tzinfo else at.date(), lang=lang)
     return moment(datetime.fromisoformat(value["moment"]), lang=lang)

@@ -1,6 +1,6 @@
-"""Typst, called here or in a process that ends with the sheet: it keeps 50 MiB, and whatever its longest job took.
+"""Run Typst in-process or in a short-lived subprocess, since it retains 50 MiB plus its peak memory use.
 
-Run as a script it imports nothing of the application, so that it is done in a tenth of a second.
+This file imports nothing from the application, so it starts as a script in a tenth of a second.
 """
 
 from __future__ import annotations
@@ -18,11 +18,14 @@ if TYPE_CHECKING:
     import typst
 
 own_process = False
-"""Whether each sheet gets one: in web workers, which print seldom and are many."""
+"""Whether to compile each document in a subprocess; set in web workers, which are many and rarely print."""
 
 
 def run(job: Mapping[str, Any]) -> bytes:
-    """What ``typst.compile`` makes of these arguments, which are plain data, with the packaged fonts."""
+    """Call ``typst.compile(**job)`` with the packaged fonts and return the output.
+
+    Raises `RuntimeError` if the subprocess fails.
+    """
     if not own_process:
         import typst
 

@@ -1,6 +1,6 @@
-"""Plain documents on paper: minutes, sign-in sheets, check-lists. A package says the pieces; here they become a PDF.
+"""Build simple PDF documents (minutes, attendance sheets, checklists) from blocks.
 
-Always in Chinese, the binding language, whoever asks; the same bytes for the same content.
+Documents are always in Chinese, the binding language, and the same content gives the same bytes.
 """
 
 from __future__ import annotations
@@ -20,15 +20,15 @@ from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.render import typeset
 
 NARROW = 8.5
-"""A column whose longest text is at most so many Chinese characters wide is never broken."""
+"""Columns up to this width, in Chinese characters, never wrap."""
 LEAST = 2.0
-"""So many need room in any other column; else the rows are printed one by one, each value with its label."""
+"""Minimum width of a wrapping column. A table that cannot fit is printed as labelled records instead."""
 Data = dict[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
 class Document:
-    """A document's head, what its foot says on every page, its date, and its pieces in order."""
+    """A document: title, issuer (`office`), footer text (`mark`), date and content blocks."""
 
     title: str
     office: str
@@ -38,11 +38,14 @@ class Document:
     watermark: str = ""
     """A word across every page, behind the text."""
     large: bool = False
-    """In large print, for who needs it: as many pages as that takes."""
+    """Whether to use large print."""
 
 
 def send_pdf(document: Callable[[], Document], name: str) -> Response:
-    """The document as a file called ``<name>.pdf``; `document` is asked in Chinese."""
+    """Call `document` with the language set to Chinese and return it as the response ``<name>.pdf``.
+
+    Raises `Refused` (503) if the server is busy.
+    """
     with force_chinese():
         made = document()
         data = {**frame(made.title, made.office, made.mark), "roomy": True, "pieces": list(made.pieces)}
@@ -54,14 +57,14 @@ def send_pdf(document: Callable[[], Document], name: str) -> Response:
 
 
 def frame(title: str, office: str, mark: str) -> Data:
-    """What every sheet has: its title, who issues it, and what its foot says on every page."""
+    """Return the template data common to all printed documents: title, issuer and footer text."""
     return {"title": title, "office": str(_("%(office)s · 民生微实事", office=office)), "mark": mark}
 
 
 def pdf(made: bytes, name: str, sha256: bytes | None = None) -> Response:
-    """`made` as a file called ``<name>.pdf`` that browsers show; its hash is its ETag.
+    """Return PDF bytes as the inline response ``<name>.pdf``, with their hash as ETag.
 
-    Asked for again each time: what is printed may be withheld one day, and no copy on the way may outlive that.
+    Caches must revalidate every time, because the content may be redacted later.
     """
     answer = Response(made, mimetype="application/pdf")
     save_as(answer, f"{name}.pdf", inline=True)
@@ -71,31 +74,31 @@ def pdf(made: bytes, name: str, sha256: bytes | None = None) -> Response:
     return answer
 
 
-# -- pieces -----------------------------------------------------------------------------------------------
+# Content blocks
 
 
 def lead(text: str) -> Data:
-    """The plain sentence that a document begins with."""
+    """Return a block for the document's opening summary."""
     return {"kind": "lead", "text": str(text)}
 
 
 def prose(text: str) -> Data:
-    """A paragraph."""
+    """Return a paragraph block."""
     return {"kind": "prose", "text": str(text)}
 
 
 def heading(text: str) -> Data:
-    """A heading of a part."""
+    """Return a section heading block."""
     return {"kind": "heading", "text": str(text)}
 
 
 def facts(lines: Sequence[tuple[Any, Any]]) -> Data:
-    """Labels with values; those without a value are left out."""
+    """Return a block of (label, value) lines, omitting empty values."""
     return {"kind": "facts", "lines": [[str(label), str(value)] for label, value in lines if value]}
 
 
 def numbered(texts: Sequence[str], notes: Sequence[Sequence[str]] = ()) -> Data:
-    """Numbered paragraphs, each with its notes below."""
+    """Return a block of numbered paragraphs, with `notes[n]` below `texts[n]`."""
     below = [list(map(str, notes[n])) if n < len(notes) else [] for n in range(len(texts))]
     return {"kind": "numbered", "items": [[str(text), below[n]] for n, text in enumerate(texts)]}
 
@@ -103,36 +106,36 @@ def numbered(texts: Sequence[str], notes: Sequence[Sequence[str]] = ()) -> Data:
 def table(
     title: str, columns: Sequence[tuple[Any, str]], rows: Sequence[Sequence[Any]], *, by_hand: bool = False
 ) -> Data:
-    """A table; `columns` are (label, kind); rows are high enough to write in when filled `by_hand`."""
+    """Return a table block; `columns` are (label, kind). With `by_hand`, rows are tall enough to write in."""
     texts = [[str(cell) for cell in row] for row in rows]
     return {"kind": "table", "by_hand": by_hand, **listing(title, columns, texts)}
 
 
 def blanks(label: str, lines: int) -> Data:
-    """Empty lines to write on, under a label."""
+    """Return a block of blank lines for handwriting, under a label."""
     return {"kind": "blanks", "text": str(label), "lines": lines}
 
 
 def signatures(labels: Sequence[str]) -> Data:
-    """Lines to sign on."""
+    """Return a block with a signature line for each label."""
     return {"kind": "signatures", "labels": [str(label) for label in labels]}
 
 
 def listing(title: str, columns: Sequence[tuple[Any, str]], rows: Sequence[Sequence[str]]) -> Data:
-    """A table of texts with the share of the width that each column gets; `columns` are (label, kind)."""
+    """Return a table's template data, with computed column widths; `columns` are (label, kind)."""
     texts = [[str(label), *(row[n] for row in rows)] for n, (label, _kind) in enumerate(columns)]
     shares = [_share(kind, texts[n]) for n, (_label, kind) in enumerate(columns)]
     least = [max(map(width, texts[n])) if share == "auto" else LEAST for n, share in enumerate(shares)]
     return {
         "title": str(title),
         "columns": [[str(label), kind, shares[n]] for n, (label, kind) in enumerate(columns)],
-        "least": sum(least) + len(least) if set(shares) != {"auto"} else 0,  # with the cells' margins
+        "least": sum(least) + len(least) if set(shares) != {"auto"} else 0,  # includes cell padding
         "rows": [list(row) for row in rows],
     }
 
 
 def _share(kind: str, texts: Sequence[str]) -> str | float:
-    """``auto`` for narrow columns; else a share that grows with what stands in it, but slower."""
+    """Return a column's width: ``auto`` if narrow, else a weight that grows sublinearly with its content."""
     if kind == "blank":
         return 3.0
     widths = [width(text) for text in texts]
@@ -142,7 +145,7 @@ def _share(kind: str, texts: Sequence[str]) -> str | float:
 
 
 def width(text: str) -> float:
-    """How wide a text stands, in Chinese characters."""
+    """Estimate the width of the text's longest line, in Chinese characters."""
     return max(
         (sum(0.56 if char.isascii() else 1.0 for char in line) for line in text.split("\n")), default=0
     )

@@ -1,8 +1,7 @@
-"""Paper: a template of ``templates/print`` and plain data become a PDF, the same bytes every time.
+"""Render a Typst template from ``templates/print`` as a reproducible PDF.
 
-Data reaches the template as JSON through `sys_inputs`, so what a person typed is text and never markup. Only the
-packaged Chinese fonts are used, never the machine's. The files are PDF/A-2a and PDF/UA-1 (kept for years, read
-aloud). Why this way: ``docs/decisions/sheets.md``.
+Data is passed as JSON through `sys_inputs`, so user input is never interpreted as markup. Only the packaged Chinese
+fonts are used. Output is PDF/A-2a (archival) and PDF/UA-1 (accessible).
 """
 
 from __future__ import annotations
@@ -27,11 +26,11 @@ from micro_projects.web.pdf import compiler
 TEMPLATES = top() / "templates" / "print"
 STANDARDS: list[str] = ["ua-1", "a-2a"]
 PPI = 200.0
-"""Dots an inch of a picture."""
+"""Resolution of PNG output, in pixels per inch."""
 SUBSTITUTE = "〓"
-"""Stands where the font has no such character; the sheet says below which one it was."""
+"""Printed in place of a character the fonts lack; a note on the document gives its code point."""
 LONGEST_WORD = 24
-"""Letters without a place to break; after so many one is made."""
+"""Longest run of letters before a line-break opportunity is inserted."""
 _LETTER = r"[!-~\u00a1-\u1fff\u2100-\u2bff]"
 _NO_BREAK = re.compile(rf"{_LETTER}{{{LONGEST_WORD}}}(?={_LETTER})")
 _SIGN = r"[^\s\u200b0-9A-Za-z_\u00c0-\u036f\u3400-\u9fff]"
@@ -39,25 +38,25 @@ _WIDE_RUN = re.compile(rf"{_SIGN}{{{LONGEST_WORD // 2}}}(?={_SIGN})")
 """Punctuation, symbols and other scripts may be twice as wide, and no line begins with ！ or ）."""
 _BREAK = "\u200b"
 _PLANES = 0x30000
-"""Code points that are looked at: no packaged font reaches beyond the first three planes."""
+"""Number of code points checked: no packaged font goes beyond the first three planes."""
 _PAGES = re.compile(rb"/Type/Pages/Count (\d+)")
 _LINE_ENDS = re.compile("\r\n|[\r\u2028\u2029]")
 _MIXED = re.compile(r"(?<=[\d\u2150-\u215e])(?=[\u2150-\u215f\u2189])|(?<=[\u2150-\u215e\u2189])(?=\d)")
-"""Between a number and a fraction that is spelled out: 1⅓ is not 11/3."""
+"""Matches the gap between a digit and a fraction, so that 1⅓ does not become 11/3."""
 _OFF_THE_LINE = re.compile(r"(?:([¹²³\u2070-\u207f]+)|(?<=\d)[\u2080-\u208e]+)(?=(\d)?)")
-"""A power, or an index of a number: 10⁵ is not 105."""
+"""Matches superscripts and numeric subscripts, so that 10⁵ does not become 105."""
 
 
 def typeset(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
-    """The PDF of ``templates/print/<template>.typ`` with `data` (text, numbers, lists, maps).
+    """Render ``templates/print/<template>.typ`` with JSON-compatible `data` and return the PDF.
 
-    `dated` is the document's date and time stamp: with the same data it gives the same bytes, in any process.
+    `dated` is the document's timestamp; the same data and date always give the same bytes.
     """
     return _compiled(template, data, dated, pdf_standards=STANDARDS, timestamp=int(dated.timestamp()))
 
 
 def picture(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
-    """The same as a PNG of its one page."""
+    """Render a one-page print template as a PNG."""
     return _compiled(template, data, dated, format="png", ppi=PPI)
 
 
@@ -73,7 +72,7 @@ def _compiled(template: str, data: Mapping[str, Any], dated: datetime, **how: An
 
 
 def on_one_side(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
-    """The same, set a little smaller when that brings it onto one page; otherwise as many pages as it needs."""
+    """Render a PDF like `typeset`, switching to a denser layout if that makes it fit on one page."""
     plain = typeset(template, data, dated=dated)
     if pages(plain) != 2:  # three pages will not become one
         return plain
@@ -82,14 +81,14 @@ def on_one_side(template: str, data: Mapping[str, Any], *, dated: datetime) -> b
 
 
 def pages(pdf: bytes) -> int:
-    """How many pages a PDF has that was typeset here."""
+    """Return the page count of a PDF produced by `typeset`."""
     tree = _PAGES.search(pdf)
     assert tree is not None
     return int(tree.group(1))
 
 
 def unprintable(data: Any) -> list[str]:
-    """The characters in `data` that the fonts lack, each once, in order of their code."""
+    """Return the distinct characters in `data` that the fonts lack, sorted by code point."""
     return sorted({char for text in _texts(data) for char in set(text) if _lacking(char)})
 
 
@@ -109,7 +108,7 @@ def _texts(data: Any) -> Iterator[str]:
 
 
 def _clean(data: Any) -> Any:
-    """`data` with every text made printable; what is no text stays."""
+    """Apply `printable` to every string in nested `data`."""
     if isinstance(data, str):
         return printable(data)
     if isinstance(data, Mapping):
@@ -120,9 +119,10 @@ def _clean(data: Any) -> Any:
 
 
 def printable(text: str) -> str:
-    """`text` as it can be printed: what has no shape (controls, direction marks) is left out, what the fonts lack
-    is spelled in plainer characters (⅔ as 2/3, 10⁵ as 10^5) or replaced by `SUBSTITUTE`, and words too long for a
-    line may break.
+    """Return `text` adapted to the packaged fonts.
+
+    Invisible characters are removed, missing ones are simplified (⅔ to 2/3, 10⁵ to 10^5) or replaced by
+    `SUBSTITUTE`, and long words get break opportunities.
     """
     lines = _MIXED.sub(" ", _LINE_ENDS.sub("\n", text).replace("\t", " "))
     lines = _OFF_THE_LINE.sub(_on_the_line, lines)
@@ -144,13 +144,13 @@ def _shape(char: str) -> str:
 
 
 def _shapeless(char: str) -> bool:
-    """Controls, formats (direction marks, joiners) and variation selectors: nothing to see."""
+    """Return whether a character is invisible: a control, a format character or a variation selector."""
     selects = 0xFE00 <= ord(char) <= 0xFE0F or 0xE0000 <= ord(char) < 0xF0000
     return selects or unicodedata.category(char) in ("Cc", "Cf")
 
 
 def _spelled(char: str) -> str:
-    """The same in plainer characters that the fonts have; empty when there are none."""
+    """Return a character's NFKC equivalent if the fonts cover it, else ""."""
     plain = unicodedata.normalize("NFKC", char).replace("\u2044", "/")
     return plain if all(map(_has, plain)) else ""
 
@@ -159,14 +159,20 @@ def _lacking(char: str) -> bool:
     return _shape(char) == SUBSTITUTE != char and not _LINE_ENDS.match(char) and char != "\t"
 
 
-@lru_cache(maxsize=16)  # a notice's sheets all have the same one
+@lru_cache(maxsize=16)  # all pages of a notice share one QR code
 def draw_qr_code(address: str, error: str = "m") -> str:
-    """The square code of an address, as an SVG of lines. Its address is long: level M still survives a smudge."""
+    """Return an inline SVG QR code for a URL.
+
+    Error correction level M keeps long URLs compact but tolerates smudges.
+    """
     return _drawn(segno.make(address, error=error, micro=False))
 
 
 def drawn_secret(address: str) -> str:
-    """The same for a screen, of what is random already: it is not kept, and no mask is better than another."""
+    """Return an inline SVG QR code for a secret shown on screen.
+
+    It is not cached, and random data needs no mask selection.
+    """
     return _drawn(segno.make(address, error="m", micro=False, mask=0))
 
 
@@ -175,24 +181,24 @@ def _drawn(code: segno.QRCode) -> str:
     return drawn
 
 
-# -- the fonts ------------------------------------------------------------------------------------------
+# Font coverage
 
 
 def _has(char: str) -> bool:
-    """Whether both fonts have a shape for it."""
+    """Return whether both packaged fonts have a glyph for the character."""
     return ord(char) < _PLANES and bool(_covered()[ord(char)])
 
 
 @cache
 def _covered() -> bytes:
-    """A byte for each code point: 1 where both fonts have it."""
+    """Return one byte per code point: 1 where both packaged fonts have a glyph."""
     fonts = (pylopdf_fonts_zh_cn.sans_path(), pylopdf_fonts_zh_cn.serif_path())
     sans, serif = (int.from_bytes(_code_points(_cmap(font)), "big") for font in fonts)
     return (sans & serif).to_bytes(_PLANES, "big")
 
 
 def _cmap(font: Path) -> bytes:
-    """The ``cmap`` table of an OpenType font."""
+    """Read the ``cmap`` table of an OpenType font."""
     with font.open("rb") as file:
         (tables,) = struct.unpack_from(">H", file.read(12), 4)
         for _ in range(tables):
@@ -204,7 +210,7 @@ def _cmap(font: Path) -> bytes:
 
 
 def _code_points(cmap: bytes) -> bytes:
-    """What a ``cmap`` covers (OpenType 1.9, format 12), a byte for each code point."""
+    """Return one byte per code point: 1 where a format 12 subtable of the ``cmap`` has a glyph (OpenType 1.9)."""
     (count,) = struct.unpack_from(">H", cmap, 2)
     found = bytearray(_PLANES)
     for n in range(count):
@@ -215,6 +221,6 @@ def _code_points(cmap: bytes) -> bytes:
         (groups,) = struct.unpack_from(">I", cmap, offset + 12)
         for group in range(groups):
             first, last, glyph = struct.unpack_from(">III", cmap, offset + 16 + 12 * group)
-            first += glyph == 0  # the shape of what is missing
+            first += glyph == 0  # glyph 0 is the missing-character glyph
             found[first : min(last + 1, _PLANES)] = b"\x01" * (min(last + 1, _PLANES) - first)
     return bytes(found)
