@@ -1,4 +1,4 @@
-"""Public pages of the council. Convening, live pages, minutes and members have views of their own."""
+"""The council's public session list and session page. Other pages are in the subpackages."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from micro_projects.web.access import allow
 @bp.get("/c/<place>/sessions")
 @allow("session.read")
 def sessions(place: str) -> Any:
-    """A community's sessions, and what members and residents require."""
+    """Show a community's council sessions and its petitions to convene one."""
     return sessions_page(places.community(place))
 
 
 @bp.get("/sessions/<code>")
 @allow("session.read")
 def session(code: str) -> Any:
-    """One session: agenda, who was there, results."""
+    """Show a session's agenda, attendance and results."""
     return session_page(code)

@@ -1,4 +1,4 @@
-"""Who may do what while a proposal is deliberated (P6–P7, P9)."""
+"""Permissions for the discussion of proposals (P6-P7, P9)."""
 
 from micro_projects.web.access import ANYONE, ON_ROLL, THE_CLOCK, on_roll_or, role
 

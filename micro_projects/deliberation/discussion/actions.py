@@ -1,4 +1,4 @@
-"""P7: the committee's opinion on the agenda. What people say, ask and opine has files of its own."""
+"""Commands for the community committee's opinion on a cycle's agenda (P7)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ SILENT = N_("社区党委 · 居委会在期限内没有对%(year)d年度议题�
 
 
 def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
-    """The committee's opinion on the agenda, within five working days, disclosed; it vetoes nothing (P7)."""
+    """Record and publish the committee's advisory opinion on a cycle's agenda (P7).
+
+    Raises `Refused` if one already exists or its period of five working days has not begun or is over.
+    """
     permit(by, "deliberation.agenda_opinion", cycle.place_id, cycle.path)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
     since = queries.agenda_since(cycle.id)
@@ -36,7 +39,9 @@ def opine_on_agenda(by: Actor, cycle: Cycle, words: str, now: datetime) -> None:
 
 
 def note_silence(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """The committee said nothing in time: recorded, changes nothing (P7). The clock."""
+    """Record and publish that the committee gave no opinion in time, which blocks nothing (P7); run by the
+    scheduler.
+    """
     permit(by, "deliberation.note_silence", cycle.place_id, cycle.path)
     require(queries.agenda_opinion(cycle.id) is None, rules.AGENDA_DONE)
     db.session.add(AgendaOpinion(cycle_id=cycle.id, by_id=None, text="", at=now))

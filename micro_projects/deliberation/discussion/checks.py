@@ -1,4 +1,4 @@
-"""Deliberation on the data: a price is what its items come to, and what the residents vote on was found lawful."""
+"""Integrity checks on price opinions and ballot conditions, run by the `doctor` command."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ PRICES, CONDITIONS = "8 prices", "1 conditions"
 
 
 def prices() -> Iterator[Finding]:
-    """Every price is the sum of its items."""
+    """Yield a finding for each price opinion whose total differs from the sum of its line items."""
     total = (
         select(func.coalesce(func.sum(OpinionItem.amount), 0))
         .where(OpinionItem.opinion_id == Opinion.id)
@@ -32,7 +32,7 @@ def prices() -> Iterator[Finding]:
 
 
 def conditions() -> Iterator[Finding]:
-    """What is on a ballot has every condition of P10."""
+    """Yield a finding for each proposal on a ballot that lacks one of the conditions of P10."""
     rows = db.session.scalars(select(Proposal).where(Proposal.state == "on_ballot")).all()
     for proposal, lines in zip(rows, condition_queries.load_conditions(rows).values(), strict=True):
         lacking = ", ".join(line.kind for line in lines if not line.met)

@@ -1,4 +1,4 @@
-"""P8–P9: what a motion of the council does to a proposal, and the notice of what was deliberated (D2)."""
+"""Apply council decisions to proposals, and post the deliberation notice D2 (P8-P9)."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ REFUSALS = {
 
 
 def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """P8: the motion *advance* was declared: carried, lost, deferred or referred."""
+    """Apply the outcome `choice` of the council's motion to advance a proposal, and notify its author (P8)."""
     proposal = proposals.by_id(subject_id)
     require(choice in rules.CHOICES, WRONG_STATE)
     act = rules.CHOICES[choice]
@@ -65,7 +65,11 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
 
 
 def require_may_advance(proposal: Proposal) -> None:
-    """Refuse what may not advance: no opinion on its text, too dear, a correction owed (P7), in the next cycle."""
+    """Raise `Refused` if a proposal cannot advance (P7).
+
+    That is the case if it lacks opinions on its current text, exceeds the price cap, owes a new version, is held by
+    a D1 notice or was carried to the next cycle.
+    """
     if proposal.state == "deferred":
         require(proposals.carried_to(proposal.id) is None, proposal_rules.ALREADY_CARRIED)
     reason = opinion_queries.blocked(proposal)
@@ -80,7 +84,7 @@ def require_may_advance(proposal: Proposal) -> None:
 
 
 def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datetime) -> None:
-    """P9: the minutes stand: what this session advanced goes on notice, a cycle at a time; later ones supplement."""
+    """Post a D2 notice, one per cycle, for the proposals a session advanced, once its minutes are final (P9)."""
     carried = {
         m.subject_id: m
         for m in motions
@@ -120,20 +124,22 @@ def _post(
 
 
 def _before(rows: Sequence[Proposal]) -> Any:
-    """The D2 that a re-run of one proposal corrects; a fresh session's notice corrects none."""
+    """Return the earlier D2 notice that a single re-deliberated proposal's new notice supersedes, or None."""
     older = notices.newest(rows[0].id, "D2") if len(rows) == 1 else None
     return older[0] if older else None
 
 
 def _vote(motion: Motion) -> dict[str, Any]:
-    """The council's vote, where there was one."""
+    """Return the council's vote counts as notice facts; empty if the proposal advanced without a vote."""
     if motion.choice == "to_residents":
         return {}
     return {"vote": {"motion": motion.text, "yes": motion.yes, "no": motion.no, "abstain": motion.abstain}}
 
 
 def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
-    """What D2 shows of each proposal beside its vote: text, hash, price, opinions, conditions, arguments."""
+    """Return each proposal's facts for the D2 notice, keyed by id: text, hash, price, opinions, conditions and
+    arguments.
+    """
     versions = proposals.versions(ids)
     known = opinion_queries.in_force(ids)
     opinions = _opinions(known)
@@ -161,7 +167,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
             "comments": [
                 {"stance": stance or "none", "text": own_parts.mark_user_text(text)}
                 for stance, text in said[p.id]
-                if clean_line(text) not in on_card.get(p.id, ())  # what the card says is said once
+                if clean_line(text) not in on_card.get(p.id, ())  # do not repeat the argument card
                 if not any(words in clean_line(text) for words in hidden.get(p.id, ()))
             ],
             **_card(cards.get(p.id)),
@@ -171,7 +177,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
 
 
 def _card(card: Any) -> dict[str, Any]:
-    """The card of arguments for and against, as many on each side; where there is one."""
+    """Return a proposal's argument card as notice facts; empty if it has no arguments."""
     if card is None or not (card.for_ or card.against):
         return {}
 
@@ -197,7 +203,10 @@ def _card(card: Any) -> dict[str, Any]:
 
 
 def _opinions(known: dict[int, InForce]) -> dict[int, list[dict[str, object]]]:
-    """Each proposal's opinions in force with what they rest on: two statements."""
+    """Return each proposal's current opinions as notice facts, with their line items and documents.
+
+    Runs two queries.
+    """
     rows = {one: [there.of[k] for k in opinion_rules.KINDS if k in there.of] for one, there in known.items()}
     every = [row.id for of_one in rows.values() for row in of_one]
     items, kept = opinion_queries.items(every), opinion_queries.files(every)

@@ -1,4 +1,4 @@
-"""What waits for each role while proposals are deliberated."""
+"""Task list entries for the discussion of proposals."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ REPORT_LATE = N_("写踏勘情况，逾期%(days)d天：%(title)s")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """An actor's lines."""
+    """Return the actor's discussion tasks: answers, visit reports, opinions, the agenda opinion and merge offers."""
     if actor.person_id is None:
         return []
     items = _questions(actor, now) + _visits(actor, now)

@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that the discussion of proposals writes."""
 
 from __future__ import annotations
 
@@ -59,4 +59,4 @@ CODES = {
     "question.held_by": ROLES_ASKED,
     "step": {"opinion": N_("专业意见"), "legality": OPINIONS["legality"]},
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in these entries' facts, by fact key (see `kernel.disclosure.Codes`)."""

@@ -1,4 +1,4 @@
-"""What waits for the clock, and for each role's desk."""
+"""Queries for due discussion work, used by scheduled jobs and task lists."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def merges_over(now: datetime) -> list[tuple[int, datetime]]:
-    """Open offers to merge past their time, or with a proposal changed or no longer deliberated; since when."""
+    """Return (id, due time) of open merge offers that have expired or whose proposals have changed or left
+    discussion.
+    """
     changed = or_(Proposal.state != "deliberating", Proposal.version != MergePart.version)
     broken = (
         select(MergePart.merge_id)
@@ -32,12 +34,18 @@ def merges_over(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def without_agenda_opinion() -> list[tuple[int, datetime]]:
-    """Open cycles with an agenda and neither an opinion on it nor silence noted; since when."""
+    """Return (cycle id, start of discussion) for open cycles with neither an agenda opinion nor a record of
+    silence.
+    """
     return [(row[0], row[1]) for row in db.session.execute(select_without_agenda_opinion())]
 
 
 def select_without_agenda_opinion() -> Select[int, datetime]:
-    """The statement for it; nothing is begun before D1, so the journal of other cycles is not read."""
+    """Build the query for open cycles awaiting the committee's agenda opinion.
+
+    Discussion cannot begin before D1, so cycles without a D1 notice are excluded to avoid reading their audit
+    trail.
+    """
     noted = select(AgendaOpinion.cycle_id)
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     return (

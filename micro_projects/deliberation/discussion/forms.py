@@ -1,4 +1,4 @@
-"""Forms of deliberation: shape only."""
+"""Forms for the agenda opinion, amendments and merges. They validate input format only."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.web.forms import Form, at_most, capitals, required
 
 
 class AgendaForm(Form):
-    """The committee's opinion on the agenda."""
+    """Form for the committee's opinion on a cycle's agenda."""
 
     text = TextAreaField(
         _l("对议题的意见"),
@@ -21,13 +21,13 @@ class AgendaForm(Form):
 
 
 class AmendForm(WordsForm):
-    """The next version."""
+    """Form for a new version of a proposal's text."""
 
     go_on = SubmitField(_l("公布新版本"))
 
 
 class MergeForm(WordsForm):
-    """The joint text, and which proposals it joins."""
+    """Form for a merge offer: the joint text and the codes of the other proposals."""
 
     others = StringField(
         _l("与哪些提案合并"),

@@ -1,4 +1,4 @@
-"""What deliberation answers and hears: the council's motion to advance, and the minutes that stand (D2)."""
+"""Hook implementations and event listeners for the discussion of proposals."""
 
 from __future__ import annotations
 
@@ -33,11 +33,14 @@ BY_COUNCIL = {
         "同意提案%(code)s《%(title)s》（第%(version)d版，专业意见认为不可行，没有价格）交付议事会逐项表决。"
     ),
 }
-"""The same motions in a cycle that the council resolves."""
+"""Variants of the motion texts for cycles in which the council, not the residents, takes the final vote."""
 
 
 def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[AgendaDue]:
-    """Every proposal that may advance waits for the council (P8); not once its cycle's vote is counted."""
+    """Return an agenda entry for each of a community's proposals that is ready for the motion to advance it (P8).
+
+    `only` limits the result to one proposal id. Cycles whose vote has been counted are skipped.
+    """
     items = []
     for due in opinion_queries.before_council(place_id, only):
         p = due.proposal
@@ -57,12 +60,12 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
 
 
 def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """P8."""
+    """Apply the council's decision on advancing a proposal (P8)."""
     council_actions.decided(subject_id, choice, by, now)
 
 
 def legality(ids: Sequence[int]) -> dict[int, Standing]:
-    """The legality opinion in force of each proposal that has one (P10)."""
+    """Return the latest legality opinion of each proposal that has one, as a ballot condition keyed by id (P10)."""
     return {
         one: Standing("legality", row.version, row.favourable, row.given_by_told, row.at)
         for one, row in opinion_queries.newest_legality(ids).items()

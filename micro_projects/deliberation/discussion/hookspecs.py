@@ -13,7 +13,7 @@ from micro_projects.kernel.hooks import Event, Hook
 
 
 class Motion(Protocol):
-    """A motion as the minutes have it."""
+    """A decided motion, as recorded in the minutes."""
 
     @property
     def purpose(self) -> str:
@@ -41,7 +41,7 @@ class Motion(Protocol):
 
     @property
     def text(self) -> str:
-        """Its wording."""
+        """The motion's text."""
 
 
 class Argument(Protocol):
@@ -49,7 +49,7 @@ class Argument(Protocol):
 
     @property
     def text(self) -> str:
-        """Its wording."""
+        """The argument's text."""
 
 
 class ArgumentCard(Protocol):

@@ -1,4 +1,4 @@
-"""What the clock does for deliberation: notes a late opinion, notes the committee's silence. It decides nothing."""
+"""Scheduled jobs for discussion: flag late opinions, record the committee's silence and end stale merge offers."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ OPINION = "deliberation.opinion_overdue"
 SILENCE = "deliberation.silence"
 MERGES = "deliberation.merge_over"
 _SUFFIX = {"opinion": "", "legality": "/legality"}
-"""How the key of the clock's work ends for each thing that is late."""
+"""Suffix of the job key for each kind of overdue opinion."""
 
 
 def late_opinions(now: datetime) -> Iterator[Due]:
-    """Versions whose opinions are overdue (P7); each version once for each of the two."""
+    """Yield a job per proposal version for overdue feasibility and price opinions, and one for legality (P7)."""
     working_days, done = calendar(), proposals.done_keys(OPINION)
     for one in opinion_queries.awaited():
         until = add_working_days(one.since, one.cycle.pack.opinion_days, working_days)
@@ -39,7 +39,7 @@ def late_opinions(now: datetime) -> Iterator[Due]:
 
 
 def note_opinion(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Publish that the opinion named by `due` is overdue, if it is still missing."""
     proposal = proposals.by_id(int(due.key.partition(":")[0]))
     what = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
     given = opinion_queries.of(proposal)
@@ -49,7 +49,7 @@ def note_opinion(due: Due, now: datetime) -> None:
 
 
 def silent_committees(now: datetime) -> Iterator[Due]:
-    """Cycles whose committee said nothing on the agenda in five working days (P7)."""
+    """Yield a job for each cycle whose committee gave no agenda opinion within five working days (P7)."""
     working_days = calendar()
     for cycle_id, since in due_queries.without_agenda_opinion():
         until = add_working_days(since, rules.AGENDA_DAYS, working_days)
@@ -58,18 +58,18 @@ def silent_committees(now: datetime) -> Iterator[Due]:
 
 
 def note_silence(due: Due, now: datetime) -> None:
-    """Record one."""
+    """Record that the committee gave no agenda opinion for the cycle named by `due`."""
     actions.note_silence(CLOCK_ACTOR, cycles.by_id(int(due.key)), now)
 
 
 def merges_over(now: datetime) -> Iterator[Due]:
-    """Offers to merge whose time is over, or of which a proposal is not what it was."""
+    """Yield a job for each open merge offer that has expired or whose proposals have changed."""
     for merge_id, since in due_queries.merges_over(now):
         yield Due(str(merge_id), since)
 
 
 def end_merge(due: Due, now: datetime) -> None:
-    """End one."""
+    """End the merge offer named by `due`."""
     text_actions.end_merge(CLOCK_ACTOR, queries.merge_by_id(int(due.key)), now)
 
 

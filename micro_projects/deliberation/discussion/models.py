@@ -1,4 +1,4 @@
-"""Merges, the committee's opinion on the agenda; comments, questions and opinions stand in files of their own."""
+"""Tables for merge offers and the committee's agenda opinion. The other discussion tables are in the subpackages."""
 
 from datetime import datetime
 
@@ -12,19 +12,19 @@ from micro_projects.proposals.proposal.models import HasText
 
 
 class AgendaOpinion(Base):
-    """The committee's opinion on a cycle's agenda, or that it said nothing (P7): it changes nothing."""
+    """The committee's advisory opinion on a cycle's agenda, or a record that it gave none (P7)."""
 
     __tablename__ = "agenda_opinion"
 
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"), primary_key=True)
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """None: silence, noted by the clock."""
+    """None if the scheduler recorded that no opinion was given."""
     text: Mapped[str]
     at: Mapped[datetime]
 
 
 class Merge(HasText, Base):
-    """A proposal to make one of several, with the joint text; all authors must agree (合并)."""
+    """An offer to merge (合并) several proposals under a joint text. All their authors must agree."""
 
     __tablename__ = "merge_offer"
     __table_args__ = (
@@ -40,11 +40,11 @@ class Merge(HasText, Base):
     outcome: Mapped[str]
     closed_at: Mapped[datetime | None]
     due_at: Mapped[datetime]
-    """Until when the authors may answer; then the clock ends it."""
+    """Deadline for the authors' answers, after which the scheduler ends the offer."""
 
 
 class MergePart(Base):
-    """One proposal of a merge, at the version its author answers for."""
+    """One proposal in a merge offer, with the version concerned and its author's answer."""
 
     __tablename__ = "merge_part"
 
@@ -54,7 +54,7 @@ class MergePart(Base):
     agreed: Mapped[bool | None]
     answered_at: Mapped[datetime | None]
     reason: Mapped[str]
-    """Why its author does not agree; public."""
+    """The author's public reason for declining."""
 
 
 append_only("agenda_opinion")
@@ -63,7 +63,6 @@ for table in ("merge_offer", "merge_part"):
 add_check_trigger("merge_offer_closed", "merge_offer", when="UPDATE", sqlite_if="OLD.outcome <> 'open'")
 add_check_trigger("merge_part_once", "merge_part", when="UPDATE", sqlite_if="OLD.agreed IS NOT NULL")
 
-# Tables of the package that stand in files of their own.
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText  # noqa: E402, F401
 from micro_projects.deliberation.discussion.opinions.models import Opinion  # noqa: E402, F401
 from micro_projects.deliberation.discussion.photos.models import SaidPhoto  # noqa: E402, F401

@@ -1,4 +1,4 @@
-"""What deliberation writes to people. Never what somebody said, only that it is there."""
+"""Notifications about the discussion of proposals. They never quote comments, questions or answers."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ COUNCIL = {
 
 
 def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime) -> None:
-    """One message about a proposal."""
+    """Send the notification `msgid` to `people`, linking to the proposal."""
     told = build_message(msgid, title=proposal.title)
     inbox.send_notification(
         people,
@@ -54,7 +54,7 @@ def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: date
 def asked(
     people: Iterable[int | None], msgid: str, proposal: Proposal, question: Question, now: datetime
 ) -> None:
-    """One message about a question; the address is its answer's form for those who owe one."""
+    """Send the notification `msgid` about a question, linking to the answer form if an answer is owed."""
     facts = {"title": proposal.title, "until": question.due_at if msgid == ASKED else question.answer_by}
     named = {name: value for name, value in facts.items() if f"%({name})" in msgid}
     to_answer = msgid in (ASKED, ANSWER_SOON, ANSWER_LATE)
@@ -71,6 +71,6 @@ def visit(
     at_once: bool = False,
     **facts: str | datetime,
 ) -> None:
-    """One message about a site visit; the address is the proposal's visits."""
+    """Send the notification `msgid` about a site visit, linking to the proposal's visits page."""
     told = build_message(msgid, title=proposal.title, **facts)
     inbox.send_notification(people, told, f"/proposals/{proposal.code}/visits", now, at_once=at_once)

@@ -1,4 +1,4 @@
-"""What the proposal's page shows of its deliberation and of its conditions: one statement."""
+"""The single query behind the discussion and ballot conditions shown on a proposal's page."""
 
 from __future__ import annotations
 
@@ -31,30 +31,32 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 class Summary(NamedTuple):
-    """How much was said, and whether a merge is on offer."""
+    """Counts of a proposal's comments and questions, and the token of any open merge offer."""
 
     comments: int
     questions: int
     unanswered: int
     merge: str | None
     hidden: int = 0
-    """Comments and questions that are hidden."""
+    """Number of hidden comments and questions."""
     answer_due: datetime | None = None
-    """When the first of the unanswered questions is or was to be answered."""
+    """Earliest deadline among the unanswered questions."""
 
 
 class Visits(NamedTuple):
-    """Site visits: how many were reported, the next to come, and one that is over without a report."""
+    """Site visit summary: the number reported, the next start time, and the start of the oldest one awaiting a
+    report.
+    """
 
     reported: int = 0
     next: datetime | None = None
     past: datetime | None = None
     due: datetime | None = None
-    """Until when it was to be said what was found on that one."""
+    """Deadline of the earliest outstanding visit report."""
 
 
 class Said(NamedTuple):
-    """The newest opinion of a kind, of whichever version."""
+    """Summary of the latest opinion of one kind, on any version."""
 
     version: int
     favourable: bool
@@ -65,20 +67,20 @@ class Said(NamedTuple):
 
 @unpacks_until("visits")
 class Glance(NamedTuple):
-    """A proposal's deliberation at a glance."""
+    """Summary of a proposal's discussion, opinions, ballot conditions and site visits."""
 
     said: Summary
     opinions: dict[str, Said]
     lines: list[Line]
-    """The conditions of the ballot."""
+    """The proposal's ballot conditions and their status."""
     first_d2: datetime | None
     visits: Visits = Visits()
     calendar: int = 0
-    """The edition in force."""
+    """Id of the current version of the working-day calendar."""
 
 
 def glance(proposal: Proposal, now: datetime) -> Glance:
-    """All of it: one statement."""
+    """Load the summary of a proposal's discussion, opinions, ballot conditions and site visits in one query."""
     assert proposal.cycle_id is not None
     summary, opinions, known, first = Summary(0, 0, 0, None), {}, {}, None
     visits, calendar = Visits(), 0
@@ -169,7 +171,7 @@ def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
-    """The newest legality opinion of each of these proposals, as rows of their check lists."""
+    """Build the query for each proposal's latest legality opinion, as rows of the ballot conditions checklist."""
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id.in_(ids), Opinion.kind == "legality")
     said = {"version": Opinion.version, "good": Opinion.favourable, "who": Opinion.given_by_told}
     row = condition_rows.columns(Opinion.proposal_id, Opinion.kind, at=Opinion.at, **said)

@@ -1,4 +1,4 @@
-"""Deliberation's part of a proposal's page."""
+"""The discussion section of a proposal's page."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
-    """Opinion, questions, comments, what the author may do; nothing where there was no deliberation."""
+    """Render the discussion section of a proposal's page; empty if the proposal never reached discussion."""
     if proposal.number is None or proposal.state in (*_QUIET, *_URGENT):
         return Markup("")
     own = actor is not None and (actor.person_id == proposal.author_id or is_worker(actor, proposal.path))

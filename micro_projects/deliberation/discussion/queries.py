@@ -1,4 +1,4 @@
-"""Reading what was said, asked and opined about proposals."""
+"""Queries on merge offers and the committee's agenda opinion."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 
 
 def merge(token: str) -> Merge:
-    """The merge of an address; refused (404) when there is none."""
+    """Return the merge offer with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(Merge).where(Merge.token == token)), rules.NO_MERGE)
 
 
 def merge_by_id(merge_id: int) -> Merge:
-    """One merge."""
+    """Return the merge offer with this primary key, which must exist."""
     return db.session.get_one(Merge, merge_id)
 
 
 def merge_parts(merge_id: int) -> list[tuple[MergePart, Proposal, str]]:
-    """A merge's proposals with their authors' names, the survivor first."""
+    """Return (part, proposal, author's name) for each proposal in a merge offer, the surviving one first."""
     query = (
         select(MergePart, Proposal, Person.public_name)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
@@ -41,7 +41,7 @@ def merge_parts(merge_id: int) -> list[tuple[MergePart, Proposal, str]]:
 
 
 def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
-    """The text of each of a merge's proposals for which its author answers: one statement."""
+    """Return the version of each proposal that a merge offer refers to, keyed by proposal id."""
     query = select(ProposalVersion).join(
         MergePart,
         (MergePart.proposal_id == ProposalVersion.proposal_id)
@@ -51,19 +51,19 @@ def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
 
 
 def open_merges(ids: Sequence[int]) -> list[Merge]:
-    """Open merges that any of the proposals is part of."""
+    """Return the open merge offers that involve any of these proposal ids."""
     query = select(Merge).join(MergePart, MergePart.merge_id == Merge.id)
     query = query.where(MergePart.proposal_id.in_(ids), Merge.outcome == inline_literal("open"))
     return list(db.session.scalars(query.distinct().order_by(Merge.id)))
 
 
 def agenda_opinion(cycle_id: int) -> AgendaOpinion | None:
-    """What the committee said on the agenda, or that it was silent."""
+    """Return a cycle's agenda opinion or record of silence, or None if neither exists yet."""
     return db.session.get(AgendaOpinion, cycle_id)
 
 
 def agenda_since(cycle_id: int) -> datetime | None:
-    """Since when a cycle has an agenda: its first proposal began to be deliberated."""
+    """Return when the cycle's first proposal entered discussion, or None if none has."""
     query = (
         select(func.min(JournalEntry.at))
         .join(SubjectRow, SubjectRow.id == JournalEntry.subject_id)

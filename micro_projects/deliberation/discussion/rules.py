@@ -1,4 +1,4 @@
-"""What may be said, asked, opined, amended and merged, and what keeps a proposal off the agenda (P7): pure."""
+"""Pure rules and error messages for discussion, including what keeps a proposal off the council's agenda (P7)."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ AGREED_WITH_REASON = Refusal(
     422,
 )
 ASSENT = ("同意", "我同意", "同意合并", "好", "好的", "可以", "没意见", "没有意见", "OK")  # zh only
-"""Words beside an agreement that are no condition."""
+"""Phrases that may accompany agreement to a merge without counting as a condition."""
 MERGE_ANSWERED = replace(MERGE_CLOSED, why=N_("这件提案已经答复过这个合并建议，或者与它无关。"))
 MERGE_OPEN = Refusal(
     "merge_open", N_("其中一件提案还有没结束的合并建议。"), N_("请等那个建议有了结果，再提新的。")
@@ -83,16 +83,17 @@ AGENDA_EARLY = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Assessed:
-    """An opinion as far as it matters to the agenda: of which version, at what price."""
+    """The assessment of one proposal version: its price, or None if it was found infeasible."""
 
     version: int
     price: Money | None
 
 
 def blocked(version: int, opinion: Assessed | None, cap: Money, *, owed: bool) -> str | None:
-    """What keeps a proposal off the council's agenda: ``rerun``, ``no_opinion``, ``price``; None: nothing.
+    """Return why a proposal cannot go on the council's agenda (``rerun``, ``no_opinion``, ``price``), or None.
 
-    An opinion that it is infeasible does not: the council weighs that.
+    `owed` means that a new version is required after an objection. Infeasibility does not block it: the council
+    weighs that.
     """
     if owed:
         return "rerun"
@@ -104,7 +105,7 @@ def blocked(version: int, opinion: Assessed | None, cap: Money, *, owed: bool) -
 
 
 def agreed(answers: Mapping[int, bool | None]) -> bool | None:
-    """Whether all authors agreed to a merge: None while somebody has not answered."""
+    """Return True if all authors agreed to a merge, False if any declined, and None while answers are outstanding."""
     if False in answers.values():
         return False
     return None if None in answers.values() else True
@@ -112,15 +113,15 @@ def agreed(answers: Mapping[int, bool | None]) -> bool | None:
 
 CHOICES: Mapping[str, str] = {
     "carry": "advance",
-    # fewer than five unrecused: it goes to the residents' vote without a vote of the council
+    # With fewer than five non-recused members, the proposal advances without a council vote.
     "to_residents": "advance",
     "lose": "not_advance",
     "defer": "defer",
     "refer": "refer",
 }
-"""A motion's outcome → the step of the proposal's table (P8)."""
+"""Maps a motion's outcome to the proposal's state transition (P8)."""
 
 
 def may_speak(state: str, speaking: Collection[str] = ("deliberating", "deferred")) -> bool:
-    """Whether comments and questions are taken."""
+    """Return whether a proposal in this state accepts comments and questions."""
     return state in speaking

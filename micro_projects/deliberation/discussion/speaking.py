@@ -1,4 +1,4 @@
-"""Who speaks when somebody writes here, and what fits: for comments, questions and answers alike."""
+"""Helpers shared by comments, questions and answers: text validation and posting on a resident's behalf."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ from micro_projects.proposals.proposal.moving import is_worker
 
 
 def clean_contribution(words: str, most: int) -> str:
-    """What was typed, made fit to keep; refused when it is empty, too long, or holds somebody's number."""
+    """Normalise and return user text.
+
+    Raises `Refused` if it is empty, over `most` characters or has personal numbers.
+    """
     words = clean_paragraphs(words)
     require(words, rules.EMPTY_TEXT)
     require(len(words) <= most, rules.TEXT_TOO_LONG, most=most)
@@ -23,7 +26,11 @@ def clean_contribution(words: str, most: int) -> str:
 
 
 def speaker_of(by: Actor, about: About, entry: RollEntry | None) -> int:
-    """Whose words these are: one's own, or the resident's for whom a worker of the place enters them."""
+    """Return the person id to credit with a post: `by`, or the resident of roll `entry` whom a community worker
+    assists.
+
+    Raises `Refused` if that person is not on the community's roll or `by` may not assist them.
+    """
     if entry is None:
         require(by.roll_entry(about.place_id) is not None, proposal_rules.NOT_LISTED)
         return by.id
@@ -34,5 +41,5 @@ def speaker_of(by: Actor, about: About, entry: RollEntry | None) -> int:
 
 
 def other(by: Actor, person: int) -> int | None:
-    """For the journal: on whose behalf, when it is not one's own."""
+    """Return `person` if `by` acts on their behalf, else None; used as `on_behalf_of` in the audit trail."""
     return None if by.person_id == person else person

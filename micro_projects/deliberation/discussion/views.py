@@ -1,4 +1,4 @@
-"""Talking about a proposal: its discussion, questions with answers, opinions, the committee's word."""
+"""Pages for the committee's opinion on a cycle's agenda. The other discussion pages are in the subpackages."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from micro_projects.web.preview import publish
 @bp.get("/c/<place>/<int:year>/agenda-opinion")
 @allow("deliberation.read")
 def agenda_opinion(place: str, year: int) -> Any:
-    """What the committee said on the agenda; its form while there is time."""
+    """Show the committee's opinion on a cycle's agenda, or its form while the period is open."""
     return _agenda_page(place, year, AgendaForm())
 
 
 @bp.post("/c/<place>/<int:year>/agenda-opinion")
 @allow("deliberation.agenda_opinion")
 def agenda_opinion_post(place: str, year: int) -> Any:
-    """The committee's opinion on the agenda (P7)."""
+    """Submit the committee's opinion on a cycle's agenda (P7)."""
     form, cycle = AgendaForm(), cycles.cycle(place, year)
     return handle_form(
         form,

@@ -1,4 +1,4 @@
-"""Who may do what at a forum."""
+"""Permissions for forums."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 

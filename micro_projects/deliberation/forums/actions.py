@@ -1,4 +1,4 @@
-"""A forum's life: called, cancelled, opened, held, forgotten. It decides nothing: no quorum, no motion, no vote."""
+"""Commands for a forum's lifecycle: announce, cancel, open and conclude. Forums have no quorum, motions or votes."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ NOT_HELD = "到了时间没有举行"  # zh only
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What is announced of a forum."""
+    """Input for announcing a forum."""
 
     form: str
     topic: str
@@ -49,22 +49,25 @@ class Plan:
     places: int
     responsible: str
     parts: Sequence[tuple[str, str]]
-    """(part, name): keys of `rules.PARTS`."""
+    """(role, name) of each organiser; roles are keys of `rules.PARTS`."""
     online: str = ""
     about: str = ""
-    """A proposal's code."""
+    """Code of the proposal that the forum is about, if any."""
     invited: Sequence[tuple[str, str]] = ()
-    """(who, why)."""
+    """(name, reason for inviting) of each invitee."""
     dimensions: Sequence[str] = ()
 
 
 def url(forum: Forum) -> str:
-    """The forum's address; it never changes."""
+    """Return the forum's permanent URL path."""
     return f"/forums/{forum.code}"
 
 
 def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
-    """Announce a forum, in time; disclosed, the proposal's authors told."""
+    """Create, publish and return a forum, notifying the authors of the proposal it concerns.
+
+    Raises `Refused` if the notice is too short or the plan is incomplete.
+    """
     permit(by, "forum.call", place.id, place.path)
     pack = cycles.pack_of(place.id)
     _require_whole(plan, now, pack)
@@ -111,7 +114,7 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
 
 
 def open_cycle_of(about: Proposal | None) -> Cycle | None:
-    """A forum about a proposal belongs to that one's cycle, while it is open."""
+    """Return the proposal's cycle if it is open, otherwise None. A forum on the proposal belongs to that cycle."""
     own = cycles.by_id(about.cycle_id) if about and about.cycle_id else None
     return own if own and own.state == "open" else None
 
@@ -152,7 +155,7 @@ def new_participant(
     by: Actor | None = None,
     flush: bool = True,
 ) -> ForumParticipant:
-    """A row of somebody asked; without `flush` it is written with the others that follow."""
+    """Add and return a forum participant in state ``asked``. Pass ``flush=False`` to insert several in one batch."""
     row = ForumParticipant(
         forum_id=forum.id,
         person_id=person_id,
@@ -201,7 +204,7 @@ def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
 
 
 def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
-    """Call it off before its time, with a reason; disclosed, participants and the proposal's authors told."""
+    """Cancel a forum before its start time, publish the reason and notify participants and the proposal's authors."""
     permit(by, "forum.cancel", forum.place_id, forum.path)
     require(reason, refusals.EMPTY_WHY)
     require(now < forum.starts_at, refusals.STARTED)
@@ -225,7 +228,7 @@ def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
 
 
 def open_forum(by: Actor, forum: Forum, now: datetime) -> None:
-    """It begins; by lot only once participants are drawn."""
+    """Open a forum. Raises `Refused` if it is too early, or its participants have yet to be drawn at random."""
     permit(by, "forum.open", forum.place_id, forum.path)
     require(rules.may_open(now, forum.starts_at), refusals.TOO_EARLY, starts=forum.starts_at)
     require(forum.chosen != "lot" or forum.drawn_at is not None, refusals.NOT_DRAWN)
@@ -233,7 +236,7 @@ def open_forum(by: Actor, forum: Forum, now: datetime) -> None:
 
 
 def hold(by: Actor, forum: Forum, now: datetime) -> None:
-    """It is over: from now the feedback is owed."""
+    """Conclude an open forum, publish the points raised and start the deadline for feedback."""
     permit(by, "forum.hold", forum.place_id, forum.path)
     require(forum.state == "open", refusals.NOT_OPEN)
     _over(by, forum, now)
@@ -265,7 +268,7 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
 
 
 def forgotten(by: Actor, forum: Forum, now: datetime) -> None:
-    """The clock, a day after its time: one that runs is over; one that nobody opened did not take place."""
+    """Conclude a forum left open, or mark one never opened as not held; run by the scheduler a day after its start."""
     permit(by, "forum.forgotten", forum.place_id, forum.path)
     if forum.state == "open":
         _over(by, forum, now)
@@ -274,7 +277,7 @@ def forgotten(by: Actor, forum: Forum, now: datetime) -> None:
 
 
 def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
-    """Write to everybody of the roll who takes part or was asked."""
+    """Send a notification to every resident who is taking part in the forum or has been asked to."""
     rows = queries.participants(forum.id)
     people_ids: Iterable[int] = {
         p.row.person_id for p in rows if p.row.person_id is not None and p.row.state != "out"
@@ -283,7 +286,7 @@ def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: b
 
 
 def disclose_of(forum: Forum, kind: str, sentence: Sentence, now: datetime, facts: Mapping[str, Any]) -> None:
-    """Put something of a forum in the log."""
+    """Publish a log entry about a forum."""
     disclose_about(
         forum,
         kind,

@@ -1,4 +1,4 @@
-"""What must hold of forums, whoever wrote the rows."""
+"""Integrity checks on forums, run by the `doctor` command."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ CHECK = "forums"
 
 
 def answered_whole() -> Iterator[Finding]:
-    """No forum is answered with a point left open."""
+    """Yield a finding for each forum marked as answered that has a point without feedback."""
     left = exists().where(ForumPoint.forum_id == Forum.id, ForumPoint.outcome.is_(None))
     query = select(SubjectRow.code).join(Forum, Forum.id == SubjectRow.id)
     for code in db.session.scalars(query.where(Forum.state == "answered", left)):
@@ -24,7 +24,7 @@ def answered_whole() -> Iterator[Finding]:
 
 
 def places_kept() -> Iterator[Finding]:
-    """Never more take part than there are places."""
+    """Yield a finding for each forum with more participants than places."""
     inside = (
         select(ForumParticipant.forum_id, func.count().label("n"))
         .where(ForumParticipant.state == "taking_part")
@@ -42,7 +42,7 @@ def places_kept() -> Iterator[Finding]:
 
 
 def drawn_by_lot() -> Iterator[Finding]:
-    """Who was first asked by lot is who the lot, the cells and the quotas say."""
+    """Repeat each forum's random draw and yield a finding if the people first invited differ from its result."""
     query = select(Forum, SubjectRow.code).join(SubjectRow, SubjectRow.id == Forum.id)
     for forum, code in db.session.execute(query.where(Forum.drawn_at.is_not(None))):
         order = [one for one, _ in queries.lot_order(forum.lot_id or 0)]

@@ -1,4 +1,4 @@
-"""The forums' lines of a desk (工作台): two statements."""
+"""Task list entries for forums; at most two queries."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ RUNNERS = frozenset({"moderator", "worker", "officer"})
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for somebody here."""
+    """Return the actor's forum tasks: run, draw, confirm sign-ups, give feedback or reply to an invitation."""
     items = []
     if actor.paths(*RUNNERS, *RESPONSIBLE):
         for forum, unconfirmed in db.session.execute(*_running(actor)):

@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that forums write."""
 
 from __future__ import annotations
 
@@ -70,4 +70,4 @@ CODES = {
     "category": {**rules.AGES, **rules.SEXES, **rules.MERGED},
     "gone_because": {"decline": N_("答复不参加"), "leave": N_("答应后退出"), "pass": N_("没有按时答复")},
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in these entries' facts, by fact key (see `kernel.disclosure.Codes`)."""

@@ -1,4 +1,4 @@
-"""Participants by public lot: cells and quotas disclosed, a number named, drawn, asked, replaced in order."""
+"""Commands for choosing forum participants by a public, stratified random draw, and replacing those who drop out."""
 
 from __future__ import annotations
 
@@ -35,18 +35,21 @@ NOBODY_LEFT = N_("协商会%(forum)s有一位抽中的人不参加，没有合�
 
 @dataclass(frozen=True, slots=True)
 class Frozen:
-    """The roll as codes in cells, with all that is disclosed of them."""
+    """Snapshot of the roll as pseudonymous codes assigned to strata (cells), with the facts to publish."""
 
     since: int
-    """The journal's last number when the roll was read."""
+    """Id of the latest audit trail entry when the roll was read, to detect later changes."""
     codes: Mapping[str, int]
-    """Whose they are."""
+    """Person ids by code."""
     cells: Mapping[str, Cell]
     facts: Mapping[str, Any]
 
 
 def frozen(forum: Forum) -> Frozen:
-    """Give everybody on the roll a code and a cell: slow for a large one, so better before the act."""
+    """Snapshot the roll for a forum's draw, giving each resident a code and a stratum.
+
+    Slow for a large roll, so call it before taking the write lock.
+    """
     since, people, dimensions = (
         seen.get_last_audit_id(),
         queries.population(forum.place_id),
@@ -69,9 +72,9 @@ def frozen(forum: Forum) -> Frozen:
 def prepare(
     by: Actor, forum: Forum, source: str, due_at: datetime, now: datetime, ahead: Frozen | None = None
 ) -> Lot:
-    """Freeze the roll as codes in cells, disclose cells and quotas, and name a number nobody knows yet.
+    """Set up and return a forum's random draw: publish its strata and quotas and name the future public number.
 
-    `ahead`: as `frozen` before the act; done again when the roll has changed since.
+    `ahead` is a `frozen` snapshot made before the transaction; it is rebuilt if the roll has changed.
     """
     permit(by, "forum.prepare_draw", forum.place_id, forum.path)
     require(forum.chosen == "lot", refusals.NOT_LOT)
@@ -113,7 +116,7 @@ def _cell(one: queries.Listed, dimensions: Sequence[str]) -> Cell:
 
 
 def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
-    """Cells with their codes, sorted, as disclosed."""
+    """Return the strata with their sorted codes, as facts for the public log."""
     codes: dict[Cell, list[str]] = defaultdict(list)
     for code in sorted(cells):
         codes[cells[code]].append(code)
@@ -121,7 +124,7 @@ def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[st
 
 
 def quota_facts(quota: Quota) -> dict[str, Any]:
-    """A quota as disclosed."""
+    """Return a quota as facts for the public log."""
     return {
         "at_least": quota.least,
         "at_most": quota.most,
@@ -131,7 +134,9 @@ def quota_facts(quota: Quota) -> dict[str, Any]:
 
 
 def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
-    """The lot was drawn: who fits the quotas is asked."""
+    """Handle a completed random draw: pick the forum's participants within the quotas, invite them and publish the
+    result.
+    """
     forum = db.session.get_one(Forum, lot.subject_id)
     if forum.lot_id != lot.id or forum.state != "drawing":
         return
@@ -171,7 +176,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
 
 @dataclass(frozen=True, slots=True)
 class Lineup:
-    """What a draw has fixed for good, and each replacement goes by."""
+    """The fixed order, strata and quotas of a completed draw, from which replacements are chosen."""
 
     order: Sequence[str]
     cells: Mapping[str, Cell]
@@ -179,7 +184,10 @@ class Lineup:
 
 
 def lineup(forum: Forum) -> Lineup | None:
-    """Of a forum that is drawn: slow for a large roll, so better before the act."""
+    """Load the order, strata and quotas of a forum's draw, or return None if it has not been drawn.
+
+    Slow for a large roll, so call it before taking the write lock.
+    """
     if forum.lot_id is None or forum.drawn_at is None:
         return None
     cells = queries.cells(forum.id)
@@ -190,7 +198,11 @@ def lineup(forum: Forum) -> Lineup | None:
 def replace(
     by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: datetime, ahead: Lineup | None = None
 ) -> None:
-    """Ask the next in the lot's order who fits; disclosed, so that this too can be drawn again."""
+    """Invite the next person in draw order who fits the quotas, in place of `gone`, and publish it for
+    verification.
+
+    `ahead` is a `lineup` loaded before the transaction.
+    """
     fixed = ahead or lineup(forum)
     assert forum.lot_id is not None
     assert fixed is not None
@@ -217,7 +229,7 @@ def replace(
 
 
 def _pass_on(forum: Forum, asked: Sequence[int], until: datetime, now: datetime) -> None:
-    """The workers hear whom no letter reaches, by their numbers on the list, while there is time to answer."""
+    """Ask community workers to contact invitees whom notifications cannot reach, if there is still time to reply."""
     if now < until and (unreached := passing_on.unreached(asked, forum.place_id)):
         numbers = [str(n) for n, one in enumerate(queries.asked(forum.id), 1) if one.person_id in unreached]
         told = build_message(

@@ -1,9 +1,9 @@
-"""Who takes part by lot, with quotas: the same people whoever draws. Pure; the verifier draws again with it.
+"""Deterministic stratified selection of forum participants. Pure; the verifier reuses it to repeat the draw.
 
-Everybody stands in a cell, one category for each dimension in `DIMENSIONS` that was asked for. Cells of fewer than
-`SMALLEST_CELL` people are merged before anything else, so that what is disclosed of a code never points at somebody.
-Quotas follow from the population: of `seats` each category gets its share, rounded down and up. The public lot gives
-the order; it is walked once for the upper bounds and once more for the lower ones. No person decides anything here.
+Each person belongs to a cell (stratum), with one category per requested dimension. Cells under `SMALLEST_CELL`
+people are merged first, so that a published code cannot identify anyone. Each category's quota is its population
+share of the seats, rounded down and up. The public random order is then walked once for the upper bounds and again
+for the lower bounds.
 """
 
 from __future__ import annotations
@@ -14,14 +14,14 @@ from typing import NamedTuple
 
 DIMENSIONS = ("grid", "age", "sex")
 OTHER, UNKNOWN = "other", "unknown"
-"""A category that small cells were merged into; one for whom the roll does not say."""
+"""Categories for merged small cells, and for people whose value is missing from the roll."""
 SMALLEST_CELL = 5
 Cell = tuple[str, ...]
-"""A category for each dimension asked for, in their order."""
+"""A stratum: one category per requested dimension, in dimension order."""
 
 
 class Quota(NamedTuple):
-    """At least and at most so many of a category of a dimension."""
+    """Minimum and maximum number of seats for one category of the dimension `by`."""
 
     by: str
     category: str
@@ -30,17 +30,17 @@ class Quota(NamedTuple):
 
 
 class Picked(NamedTuple):
-    """Who was drawn, in the lot's order, and the quotas whose least was not reached."""
+    """The selected codes in draw order, and the quotas whose minimum was not reached."""
 
     chosen: tuple[str, ...]
     unmet: tuple[Quota, ...]
 
 
 def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
-    """Every code's cell after merging: none has fewer than `SMALLEST_CELL` people, if there are as many at all.
+    """Return each code's cell after merging, so that no cell has under `SMALLEST_CELL` people unless the total
+    does.
 
-    Of a cell that is too small the last dimension becomes `OTHER`, then the one before; what is left over takes in
-    the smallest other cell until it is large enough.
+    A small cell's dimensions are replaced by `OTHER`, last first. Any remainder absorbs the smallest other cell.
     """
     now = dict(cells)
     for at in reversed(range(len(next(iter(now.values()), ())))):
@@ -62,7 +62,7 @@ def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
 
 
 def quotas(cells: Mapping[str, Cell], dimensions: Sequence[str], seats: int) -> tuple[Quota, ...]:
-    """Each category's share of the seats, rounded down and up, in the order of dimensions and categories."""
+    """Return each category's quota: its population share of `seats`, rounded down and up."""
     found, sizes = [], Counter(cells.values())
     for at, by in enumerate(dimensions):
         counts: Counter[str] = Counter()
@@ -81,7 +81,11 @@ def pick(
     limits: Sequence[Quota],
     seats: int,
 ) -> Picked:
-    """Walk the order: who still fits every upper bound is in; then lower bounds are filled, late ones giving way."""
+    """Select up to `seats` codes in draw order within the quotas' maximums, then swap people in to meet the
+    minimums.
+
+    Those drawn latest give way first.
+    """
     chosen: list[str] = []
     full: set[Cell] = set()
     for code in order:
@@ -112,9 +116,13 @@ def replacement(
     kept: Sequence[str],
     asked: Iterable[str],
 ) -> str | None:
-    """Who is asked next for those that are gone: of whom nobody asked yet the first who fits, lower bounds first."""
+    """Return the first code in draw order that was not yet asked and fits the quotas beside `kept`, or None.
+
+    Prefers a code from a category that is below its minimum.
+    """
     known = set(asked) | set(kept)
-    one_of = {cell: code for code, cell in cells.items() if code not in known}  # of a cell all fit, or none
+    # one sample per cell is enough
+    one_of = {cell: code for code, cell in cells.items() if code not in known}
     fitting = {cell for cell, code in one_of.items() if _fits(code, kept, cells, dimensions, limits)}
     short = [
         (dimensions.index(q.by), q.category)
@@ -139,9 +147,10 @@ def _with(
     limits: Sequence[Quota],
     seats: int,
 ) -> list[str]:
-    """`chosen` with `code` in a free seat, or in that of the one drawn last who can be spared; unchanged if neither.
+    """Return `chosen` with `code` added to a free seat or replacing the last-drawn person who can be spared, if
+    possible.
 
-    Who can be spared: with `code` instead no category lacks more than before, and all together lack less.
+    A swap must reduce the total quota shortfall without increasing any single one.
     """
     if len(chosen) < seats and _fits(code, chosen, cells, dimensions, limits):
         return [*chosen, code]
@@ -162,7 +171,7 @@ def _fits(
     dimensions: Sequence[str],
     limits: Sequence[Quota],
 ) -> bool:
-    """Whether `code` may join without any category going over."""
+    """Return whether `code` can be added to `chosen` without exceeding any quota's maximum."""
     return all(
         _count(chosen, cells, at, quota.category) < quota.most
         for quota in limits
@@ -184,5 +193,5 @@ def _unmet(
 def _missing(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> list[int]:
-    """How many each quota lacks of its least."""
+    """Return, for each quota, how far `chosen` falls short of its minimum."""
     return [max(0, q.least - _count(chosen, cells, dimensions.index(q.by), q.category)) for q in limits]

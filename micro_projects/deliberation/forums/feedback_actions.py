@@ -1,4 +1,4 @@
-"""What was said, and what becomes of it: each point taken up, partly or not, why, by the role that owes it, in time."""
+"""Commands to record the points raised at a forum and to publish the responsible role's feedback on each."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ LONGEST_WHY = 400
 
 
 def note(by: Actor, forum: Forum, text: str, voice: str, name: str, now: datetime) -> ForumPoint:
-    """Write down a point while the forum runs: whose kind of point it is; a name only when they wish it."""
+    """Record and return a point raised at an open forum. `voice` is the kind of speaker; `name` is optional."""
     permit(by, "forum.note", forum.place_id, forum.path)
     require(forum.state == "open", refusals.NOT_OPEN)
     require(text, refusals.NO_TEXT)
@@ -48,7 +48,11 @@ def note(by: Actor, forum: Forum, text: str, voice: str, name: str, now: datetim
 
 
 def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], now: datetime) -> None:
-    """Say of every point (by number) what became of it and why; disclosed as a whole, participants told."""
+    """Publish the feedback on all of a forum's points and notify the participants.
+
+    `answers` maps each point's number to (outcome, reason). Raises `Refused` if a point is unanswered or `by` does
+    not hold the responsible role.
+    """
     permit(by, "forum.feedback", forum.place_id, forum.path)
     who = rules.RESPONSIBLE[forum.responsible]
     require(by.holds(frozenset({forum.responsible}), forum.path), refusals.NOT_RESPONSIBLE, who=_named(who))
@@ -91,7 +95,7 @@ def _named(who: str) -> str:
 
 
 def overdue(by: Actor, forum: Forum, now: datetime) -> None:
-    """The clock: the feedback is late; disclosed with who holds it."""
+    """Publish that a forum's feedback is overdue and notify the responsible role; run by the scheduler."""
     permit(by, "forum.overdue", forum.place_id, forum.path)
     assert forum.feedback_due_at is not None
     forum.overdue_at = now

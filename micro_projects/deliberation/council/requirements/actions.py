@@ -1,4 +1,4 @@
-"""A fifth of the members, or the pack's number of residents, can require a session: signed, reached, met, overdue."""
+"""Commands for petitions to convene a session, by a fifth of the members or the cycle's set number of residents."""
 
 from __future__ import annotations
 
@@ -39,7 +39,10 @@ OVERDUE = {
 def start(
     by: Actor, place: Place, topic: str, now: datetime, *, who: str = MEMBERS, entry_code: str = ""
 ) -> Requirement:
-    """Ask for a session about a topic, as `who` (``members`` or ``residents``), and sign first."""
+    """Start and return a petition to convene a session on `topic`, adding the first signature.
+
+    `who` is ``members`` or ``residents``. Raises `Refused` if that group already has an open petition.
+    """
     permit(by, "requirement.start", place.id, place.path)
     require(who in requirement_rules.BY, refusals.WRONG_CHOICE)
     require(topic, refusals.EMPTY_TEXT)
@@ -68,7 +71,10 @@ def start(
 
 
 def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str = "") -> None:
-    """Sign once; `entry_code` names the resident at a worker's counter. With enough the moderator must convene."""
+    """Sign an open petition, once per person. A community worker passes `entry_code` to sign for a resident.
+
+    The signature that reaches the threshold publishes the petition and starts the moderator's deadline to convene.
+    """
     permit(by, "requirement.sign", requirement.place_id, requirement.path)
     require(requirement.state == "open", refusals.NO_REQUIREMENT)
     person = _signer(by, requirement, entry_code)
@@ -88,7 +94,10 @@ def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str 
 
 
 def _signer(by: Actor, requirement: Requirement, entry_code: str) -> int:
-    """Whose signature it is: a member's own; a resident's own, or one a worker enters for who came in person."""
+    """Return the signer's person id: `by`, or the resident whom a community worker names by roll code.
+
+    Raises `Refused` if that person is not entitled to sign this kind of petition.
+    """
     if requirement.by == MEMBERS:
         require(by.holds(frozenset({"council_member"}), requirement.path), refusals.MEMBERS_SIGN)
         return by.id
@@ -124,7 +133,9 @@ def _reach(by: Actor, requirement: Requirement, signed: int, now: datetime) -> N
 
 
 def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
-    """The clock: the moderator let the deadline pass. Disclosed; from now an officer may convene as well."""
+    """Publish that a petitioned session was not convened in time, which lets an officer convene it; run by the
+    scheduler.
+    """
     permit(by, "requirement.overdue", requirement.place_id, requirement.path)
     assert requirement.due_at is not None
     requirement.overdue_at = now
@@ -138,7 +149,7 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
 
 
 def lapse(by: Actor, requirement: Requirement, now: datetime) -> None:
-    """The clock: too few signed within thirty days."""
+    """Mark a petition as lapsed because too few signed within 30 days; run by the scheduler."""
     permit(by, "requirement.lapse", requirement.place_id, requirement.path)
     journal.apply_transition(requirement, rules.REQUIREMENT, "lapse", by=by, at=now)
 

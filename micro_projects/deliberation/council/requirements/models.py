@@ -1,4 +1,4 @@
-"""A fifth of the members, or the pack's number of residents, can require a session: who signs, until when."""
+"""Tables for petitions to convene a session and their signatures."""
 
 from datetime import datetime
 
@@ -14,7 +14,7 @@ from micro_projects.extensions import Base
 
 
 class Requirement(HasState, Base):
-    """A demand for a session (开会要求), by members or by residents, with the topic they want on its agenda."""
+    """A petition (开会要求) by members or residents to convene a session on a topic."""
 
     __tablename__ = "requirement"
     __table_args__ = (
@@ -34,17 +34,17 @@ class Requirement(HasState, Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     path: Mapped[str]
     by: Mapped[str]
-    """``members`` (a fifth of those in office) or ``residents`` (the pack's number)."""
+    """``members`` (a fifth of those in office must sign) or ``residents`` (the number set in the cycle rules)."""
     needed: Mapped[int]
-    """How many signatures reach it: of members as many were in office when it was started."""
+    """Number of signatures required, fixed when the petition starts."""
     days: Mapped[int]
-    """The pack's working days to convene in once it is reached."""
+    """Working days allowed for convening once the threshold is reached, copied from the cycle rules."""
     topic: Mapped[str] = mapped_column()
     started_at: Mapped[datetime]
     due_at: Mapped[datetime | None] = mapped_column()
-    """Until when the session must be convened; set when enough have signed."""
+    """Deadline for convening the session; set when the threshold is reached."""
     overdue_at: Mapped[datetime | None]
-    """When the clock disclosed that it was not."""
+    """When the scheduler published that the deadline was missed."""
     session_id: Mapped[int | None] = mapped_column(ForeignKey("council_session.id"))
     topic_told: Mapped[str] = column_property(
         telling.redact_column_among(
@@ -54,7 +54,7 @@ class Requirement(HasState, Base):
 
 
 class RequirementSignature(Base):
-    """One signature under a requirement; who signed is told to nobody."""
+    """One signature on a petition. Signers' identities are never shown."""
 
     __tablename__ = "requirement_signature"
 
@@ -62,7 +62,7 @@ class RequirementSignature(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The signer, or the worker at whose counter they signed."""
+    """The signer, or the community worker who entered the signature for them."""
 
 
 enforce_transitions("requirement", REQUIREMENT)
@@ -74,7 +74,7 @@ add_check_trigger(
     "requirement",
     when="UPDATE",
     sqlite_if=_CHANGED,
-    postgres_if=_CHANGED.replace(".by", '."by"'),  # PL/pgSQL keeps the word for itself
+    postgres_if=_CHANGED.replace(".by", '."by"'),  # "by" is reserved in PL/pgSQL
 )
 add_check_trigger(
     "requirement_reached",

@@ -1,4 +1,4 @@
-"""Requiring a session: members and residents start and sign, a worker enters who came to the counter."""
+"""Form handlers for starting and signing petitions to convene a session."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.preview import publish
 @bp.post("/c/<place>/sessions/requirement")
 @allow("requirement.start")
 def start_requirement(place: str) -> Any:
-    """Ask for a session, and sign first."""
+    """Start a petition to convene a session, adding the first signature."""
     community, form = places.community(place), Topic()
     who, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
     return handle_form(
@@ -44,7 +44,7 @@ def start_requirement(place: str) -> Any:
 @bp.post("/c/<place>/sessions/requirement/sign")
 @allow("requirement.sign")
 def sign_requirement(place: str) -> Any:
-    """Sign the requirement that is open: the one that the page showed."""
+    """Sign the open petition to convene a session, provided that it is still the one the page showed."""
     community, form = places.community(place), Counter()
     by = form.by.data or requirement_rules.MEMBERS
 

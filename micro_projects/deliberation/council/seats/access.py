@@ -1,4 +1,4 @@
-"""Who may do what about seats, interests, recusals and the standing committee."""
+"""Permissions for seats, declared interests, recusal challenges and the standing committee."""
 
 from micro_projects.web.access import THE_CLOCK, on_roll_or, role
 
@@ -11,7 +11,7 @@ ACTS = {
     "seat.vacant": THE_CLOCK,
     "seat.overdue": THE_CLOCK,
     "seat.remind": THE_CLOCK,
-    # the residents' committee and its workers hold by-elections; the supervisors of its affairs certify them
+    # The residents' committee and its workers run by-elections; the affairs supervisors certify them.
     "seat.announce": role("committee", "worker"),
     "seat.count": role("committee", "worker"),
     "seat.certify": role("affairs"),

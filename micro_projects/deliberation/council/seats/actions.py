@@ -1,4 +1,4 @@
-"""The council's seats: made and ended by the office; vacancies noted, and their lateness disclosed, by the clock."""
+"""Commands to create council seats, and the scheduler's commands for vacancies and expiring terms."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ UNCERTIFIED = N_(
     "补选已经举行，结果还没有确认，由居务监督委员会负责。"
 )
 HOLDS = ("committee", "worker")
-"""Who organises by-elections, and is named when one is late."""
+"""Roles that organise by-elections and are named publicly when one is overdue."""
 TERM_ENDS = N_("您的议事会任期到%(until)s前结束，请提醒社区安排换届。")
 
 
@@ -43,7 +43,7 @@ def add_seat(
     from_on: date,
     now: datetime,
 ) -> CouncilSeat:
-    """A seat of a grid, a building, or a group."""
+    """Create, publish and return a council seat for a grid, a building or a group."""
     permit(by, "council.add_seat", place.id, place.path)
     return make_seat(by, place, number, kind, name, grid, from_on, now)
 
@@ -58,7 +58,7 @@ def make_seat(
     from_on: date,
     now: datetime,
 ) -> CouncilSeat:
-    """What `add_seat` does; called by acts that permit."""
+    """Create, publish and return a council seat. The caller must check the permission."""
     require(not seat_queries.number_taken(place.id, number), seat_rules.SEAT_NUMBER_TAKEN)
     require((kind == "grid") == (grid is not None), seat_rules.SEAT_NEEDS_GRID)
     require(grid is None or grid.parent_id == place.id, seat_rules.SEAT_NEEDS_GRID)
@@ -85,7 +85,9 @@ def make_seat(
 
 
 def vacant(by: Actor, seat_id: int, since: date, now: datetime) -> None:
-    """The clock: a term ran out and nobody follows, or a seat was never filled."""
+    """Record a vacancy for a seat whose term ran out or that was never filled, unless one is open; run by the
+    scheduler.
+    """
     seat = db.session.get_one(CouncilSeat, seat_id)
     place = db.session.get_one(Place, seat.place_id)
     permit(by, "seat.vacant", place.id, place.path)
@@ -94,7 +96,10 @@ def vacant(by: Actor, seat_id: int, since: date, now: datetime) -> None:
 
 
 def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
-    """The clock: the by-election was not held or certified in time. Disclosed with who holds it; they are told."""
+    """Publish that a vacancy's by-election was not held or certified in time; run by the scheduler.
+
+    The people responsible are named in the log and notified.
+    """
     seat = db.session.get_one(CouncilSeat, vacancy.seat_id)
     place = db.session.get_one(Place, seat.place_id)
     permit(by, "seat.overdue", place.id, place.path)
@@ -122,7 +127,7 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
 
 
 def remind(by: Actor, person_id: int, until: date, place_code: str, now: datetime) -> None:
-    """The clock: a month before a term ends, its member is told."""
+    """Notify a member that their term ends on `until`; run by the scheduler 30 days before."""
     place = places.place(place_code)
     permit(by, "seat.remind", place.id, place.path)
     journal.write_audit_entry(by, "seat.remind", None, now, place=place.id, person=person_id)

@@ -1,4 +1,4 @@
-"""Seats, the standing committee and its reports: on the data, for the doctor."""
+"""Integrity checks on seats and the standing committee, run by the `doctor` command."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ SEATS, COMMITTEE = "council seats", "standing committee"
 
 
 def one_on_a_seat() -> Iterator[Finding]:
-    """No two terms on a seat overlap."""
+    """Yield a finding for each pair of overlapping terms on one seat."""
     one, two = aliased(CouncilMember), aliased(CouncilMember)
     first, second = aliased(RoleHolding), aliased(RoleHolding)
     query = (
@@ -46,7 +46,7 @@ def one_on_a_seat() -> Iterator[Finding]:
 
 
 def vacancies() -> Iterator[Finding]:
-    """Every seat without a member is noted as vacant, no seat with one is. The clock has a day to note it."""
+    """Yield a finding for each seat empty for over a day without a vacancy record, or occupied with one still open."""
     today = now().astimezone(ZONE).date()
     for empty in seat_queries.unnoted(today - timedelta(days=1)):
         yield Finding(SEATS, f"seat {empty.seat_id} is empty since {empty.since_on}, and no vacancy says so")
@@ -62,7 +62,7 @@ def vacancies() -> Iterator[Finding]:
 
 
 def set_by_motion() -> Iterator[Finding]:
-    """Every committee that is, or was, in force was set by a motion of the council that carried."""
+    """Yield a finding for each current or former standing committee that no carried motion established."""
     carried = exists().where(
         AgendaItem.subject_id == StandingCommittee.id,
         AgendaItem.purpose == SET,
@@ -76,7 +76,7 @@ def set_by_motion() -> Iterator[Finding]:
 
 
 def reported() -> Iterator[Finding]:
-    """What a committee decided stands on the agenda of the council's next session."""
+    """Yield a finding for each committee session whose decisions were left off the next council session's agenda."""
     earlier, met = aliased(SubjectRow), aliased(SubjectRow)
     council = aliased(CouncilSession)
     decided = exists().where(AgendaItem.session_id == CouncilSession.id, AgendaItem.state == "decided")

@@ -1,4 +1,4 @@
-"""What waits on desks about seats, interests, challenges: at most three statements for each role."""
+"""Task list entries for by-elections, declarations of interest and challenges; at most three queries per role."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ORGANISERS = frozenset({"committee", "worker"})
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for `actor`."""
+    """Return the actor's tasks on by-elections, undeclared interests, recusal challenges and members off the roll."""
     items = _by_elections(actor, now)
     if member_of := [h.place_id for h in actor.holdings if h.role == "council_member"]:
         for code in interest_queries.undeclared(actor.id, member_of):
@@ -40,7 +40,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _by_elections(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Vacancies to be announced, results to be entered and certified, in the actor's places and below."""
+    """Return the tasks to announce, count or certify by-elections in the actor's areas."""
     items: list[DeskItem] = []
     today = now.astimezone(ZONE).date()
     for place, row, number in seat_queries.waiting_in(actor.paths(*ORGANISERS, "affairs")):

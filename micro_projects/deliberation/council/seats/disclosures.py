@@ -1,4 +1,4 @@
-"""What is disclosed about seats, members, interests and the standing committee."""
+"""The kinds of public log entry about seats, members, interests and the standing committee."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""By-elections (补选): announced with candidates, counted, certified by the supervisors; then the seat is filled.
+"""Commands for by-elections (补选): announce, count, certify or void.
 
-Who counts does not certify. The program names the winner; where two are first, or nobody has a vote, there is none. By
-lot, it is drawn from a public number and the log's root after the candidates were disclosed (procedure: Lots).
+Whoever enters the count cannot certify it. The system computes the winner; a tie or no votes makes the by-election
+void. A random draw is seeded by a public number and the log's root hash after the candidates were published.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ ANNOUNCED_LOT = N_(
     "居民议事会第%(number)d席（%(seat)s）补选定于%(on)s在%(venue)s公开抽签，候选人%(n)d人，居民可以到场监督。"
     "公开号码是当场掷六次骰子的点数。"
 )
-"""It names what the lot is drawn from before anybody can know it."""
+"""Names the source of the draw's number before anyone can know its value."""
 CERTIFIED = N_("居民议事会第%(number)d席（%(seat)s）补选结果：%(name)s当选，由居务监督委员会确认。")
 VOID = N_("居民议事会第%(number)d席（%(seat)s）的补选无效，须重新举行：%(reason)s")
 TIED = N_("没有一位候选人的票数多于其他所有人。")
@@ -55,7 +55,10 @@ def announce(
     logins: Sequence[str],
     now: datetime,
 ) -> ByElection:
-    """A by-election for a vacant seat is announced with its candidates, before its day; disclosed."""
+    """Create, publish and return a by-election for a vacant seat. `logins` are the candidates' account names.
+
+    Raises `Refused` if one is already running, `held_on` is not in the future or a candidate is ineligible.
+    """
     permit(by, "seat.announce", place.id, place.path)
     today = now.astimezone(ZONE).date()
     vacancy = require_found(seat_queries.open_vacancy(seat.id), seat_rules.NOT_VACANT)
@@ -113,7 +116,10 @@ def announce(
 
 
 def _eligible(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) -> list[int]:
-    """The candidates' persons: residents the seat speaks for, neither in office nor about to be."""
+    """Return the candidates' person ids in order.
+
+    Raises `Refused` if one is outside the seat's constituency, listed twice, or a current or incoming member.
+    """
     require(logins, seat_rules.NO_CANDIDATES)
     sitting = seat_queries.in_office(place.id, on, None)
     listed: list[int] = []
@@ -142,7 +148,10 @@ def count(
     number: str,
     now: datetime,
 ) -> bool:
-    """The counts, by candidate's number (or the public number of a lot) are entered; False: void, nobody won."""
+    """Enter a by-election's result and determine the winner; return False if there is none and it is voided.
+
+    `votes` is keyed by candidate number. A random draw uses the public `number` instead.
+    """
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
     require(row.state == "announced", seat_rules.NOT_ITS_TURN)
@@ -171,7 +180,10 @@ def count(
 
 
 def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
-    """The supervisors say that it was held as announced: disclosed with the counts, and the seat is filled."""
+    """Certify a counted by-election, publish its result and seat the winner.
+
+    Raises `Refused` (403) if `by` entered the count or is the winner.
+    """
     permit(by, "seat.certify", place.id, place.path)
     require(row.state == "counted", seat_rules.NOT_ITS_TURN)
     require(by.id != row.counted_by, seat_rules.SAME_CERTIFIER)
@@ -199,7 +211,7 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
 
 
 def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:
-    """It was not, or could not be, held as announced: it is held again."""
+    """Void an announced or counted by-election and publish the reason, so that it can be held again."""
     act = "seat.count" if row.state == "announced" else "seat.certify"
     if act == "seat.count":
         permit(by, "seat.count", place.id, place.path)

@@ -1,4 +1,4 @@
-"""Forms about seats, members, interests, challenges and the standing committee: shape only."""
+"""Forms for seats, members, interests, challenges and the standing committee. They validate input format only."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ def _named(typed: str | None) -> str | None:
 
 
 class Ticks(SelectMultipleField):  # type: ignore[misc]
-    """Several of a list, each with a box."""
+    """Multiple-choice field rendered as a list of checkboxes."""
 
     widget = ListWidget(prefix_label=False)
     option_widget = CheckboxInput()
 
 
 class AddSeat(Form):
-    """A seat and whom it speaks for."""
+    """Form for creating a council seat."""
 
     number = IntegerField(_l("席位号"), [InputRequired(_l("请填写席位号。")), NumberRange(1, 999)])
     kind = SelectField(
@@ -52,7 +52,7 @@ class AddSeat(Form):
 
 
 class AddMember(Form):
-    """Who was chosen for a seat in a regular election."""
+    """Form for registering a member chosen in a regular election."""
 
     login = StringField(_l("账号"), [required(), at_most(80)], description=_l("先建立账号，再登记为成员。"))
     seat = SelectField(_l("席位"), [required()])
@@ -63,7 +63,7 @@ class AddMember(Form):
 
 
 class EndMember(Form):
-    """Why a term ends before its day, and when."""
+    """Form for ending a member's term early."""
 
     why = SelectField(_l("离任原因"), choices=[SelectChoice(k, _l(v)) for k, v in seat_rules.LEFT.items()])
     on = DateField(_l("从哪一天起不再任职"), [required()])
@@ -71,14 +71,14 @@ class EndMember(Form):
 
 
 class Resign(Form):
-    """A member gives the seat up."""
+    """Form for a member's resignation."""
 
     on = DateField(_l("从哪一天起不再任职"), [required()])
     submit = SubmitField(_l("辞去席位"))
 
 
 class Announce(Form):
-    """A by-election and its candidates."""
+    """Form for announcing a by-election and its candidates."""
 
     how = SelectField(_l("怎样产生"), choices=[SelectChoice(k, _l(v)) for k, v in CHOSEN.items()])
     held_on = DateField(_l("举行日期"), [required()])
@@ -93,12 +93,12 @@ class Announce(Form):
     submit = SubmitField(_l("公告补选"))
 
     def logins(self) -> list[str]:
-        """The accounts, one each."""
+        """Return the candidates' account names, one per non-empty line entered."""
         return [line.strip() for line in (self.candidates.data or "").splitlines() if line.strip()]
 
 
 class Count(Form):
-    """What was counted; the votes of each candidate stand beside, by number."""
+    """Form for a by-election's result. Candidates' votes are submitted as separate ``votes-<number>`` fields."""
 
     entitled = IntegerField(_l("有权参加的人数"), [Optional(), NumberRange(0, 100_000)])
     took_part = IntegerField(_l("实际参加的人数"), [Optional(), NumberRange(0, 100_000)])
@@ -112,13 +112,13 @@ class Count(Form):
 
 
 class Void(Form):
-    """Why a by-election is held again."""
+    """Form for the reason a by-election is void."""
 
     reason = StringField(_l("无效原因（会公开）"), [required(), at_most(200)])
 
 
 class DeclareInterest(Form):
-    """One interest; large print is kept in mind: few fields, whole sentences."""
+    """Form for declaring one interest, kept short so that it works in large print."""
 
     kind = SelectField(
         _l("哪一类"), choices=[SelectChoice(k, _l(v)) for k, v in interest_rules.KINDS.items()]
@@ -154,7 +154,7 @@ class DeclareInterest(Form):
     submit = SubmitField(_l("申报并公开"))
 
     def validate_kind(self, field: SelectField) -> None:
-        """Whoever is named is declared."""
+        """Reject a `kind` that contradicts the relative or organisation entered, which would otherwise be dropped."""
         kin = (self.relation, self.kin_name, self.kin_code)
         if field.data != "kin" and not all(adds_nothing(one.data, "本人") for one in kin):  # zh only
             raise ValidationError(_l("下面填了亲属，这里请选“亲属”；不是申报亲属的，请清空亲属的三栏。"))
@@ -163,7 +163,7 @@ class DeclareInterest(Form):
 
 
 class ChallengeForm(Form):
-    """Which member has which interest in which item."""
+    """Form for challenging a member over a conflict of interest in an agenda item."""
 
     item = SelectField(_l("议题"), [required()])
     member = SelectField(_l("申请回避的对象"), [required()])
@@ -177,7 +177,7 @@ class ChallengeForm(Form):
 
 
 class DraftCommittee(Form):
-    """Who, what, up to how much, until when: the council votes on it."""
+    """Form for drafting a standing committee: members, purposes, amount limit and end date."""
 
     members = Ticks(_l("成员（五至九位）"))
     purposes = Ticks(

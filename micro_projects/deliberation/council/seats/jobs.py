@@ -1,4 +1,4 @@
-"""What the clock does for seats: notes vacancies, says when a by-election is late, reminds, settles challenges."""
+"""Scheduled jobs for seats: record vacancies, flag late by-elections, remind members and close moot challenges."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ def _start(on: date) -> datetime:
 
 
 def empty(now: datetime) -> Iterator[Due]:
-    """Seats without a member that no vacancy notes."""
+    """Yield a job for each empty seat that has no vacancy record."""
     for one in seat_queries.unnoted(_day(now)):
         yield Due(f"{one.seat_id}:{one.since_on}", _start(one.since_on))
 
 
 def note(due: Due, now: datetime) -> None:
-    """Note one, with the deadline of its by-election."""
+    """Record the vacancy for the seat named by `due`, with its by-election deadline."""
     seat_id, since = due.key.split(":")
     unnoted = seat_queries.select_unnoted(_day(now)).where(CouncilSeat.id == int(seat_id))
     require_due(db.session.execute(unnoted).first())
@@ -43,20 +43,20 @@ def note(due: Due, now: datetime) -> None:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Vacancies not filled in time."""
+    """Yield a job for each vacancy that was not filled by its deadline."""
     for vacancy in seat_queries.overdue(_day(now)):
         yield Due(str(vacancy.id), _start(vacancy.due_on + timedelta(days=1)))
 
 
 def disclose_late(due: Due, now: datetime) -> None:
-    """Say so in public."""
+    """Publish that the vacancy named by `due` was not filled in time."""
     vacancy = db.session.get_one(Vacancy, int(due.key))
     require_due(vacancy.filled_at is None)
     seat_actions.overdue(CLOCK_ACTOR, vacancy, now)
 
 
 def ending(now: datetime) -> Iterator[Due]:
-    """Terms that end within a month."""
+    """Yield a job for each council term that ends within 30 days."""
     today = _day(now)
     for holding_id, person_id, until, place in seat_queries.terms_ending(
         today, today + seat_rules.TERM_ENDING
@@ -65,19 +65,19 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Tell the member."""
+    """Notify the member named by `due` that their term is ending."""
     _, person_id, until, place = due.key.split(":")
     seat_actions.remind(CLOCK_ACTOR, int(person_id), date.fromisoformat(until), place, now)
 
 
 def unanswered(now: datetime) -> Iterator[Due]:
-    """Challenges of items that are over."""
+    """Yield a job for each recusal challenge left open after its item or session ended."""
     for challenge_id, since in recusal_queries.left_open():
         yield Due(str(challenge_id), since)
 
 
 def settle(due: Due, now: datetime) -> None:
-    """They need no answer any more."""
+    """Mark the recusal challenge named by `due` as moot."""
     recusal_actions.settle(CLOCK_ACTOR, recusal_queries.challenge(int(due.key)), now)
 
 

@@ -1,7 +1,7 @@
-"""Who sits on the council: seated after a regular election or a by-election, leaving before the term's end; disclosed.
+"""Commands that start and end council members' terms, publishing each change.
 
-The role (people) is the truth of office. The council cannot remove a member, nor can an administrator: a term ends by
-its day, by resignation, by leaving the roll, by death.
+The ``council_member`` role holding is the source of truth for membership. Neither the council nor an administrator
+can remove a member: a term ends only by expiry, resignation, leaving the roll or death.
 """
 
 from __future__ import annotations
@@ -47,7 +47,10 @@ def add_member(
     until_on: date | None,
     now: datetime,
 ) -> CouncilMember:
-    """The result of a regular election is registered; a seat left before its term's end is filled by by-election."""
+    """Seat the winner of a regular election and return the membership.
+
+    Raises `Refused` if the seat was vacated mid-term, which requires a by-election, or one is running.
+    """
     permit(by, "council.add_member", place.id, place.path)
     require(seat.place_id == place.id, seat_rules.NO_SEAT)
     vacancy = seat_queries.open_vacancy(seat.id)
@@ -66,7 +69,10 @@ def seat_member(
     until_on: date | None,
     now: datetime,
 ) -> CouncilMember:
-    """A member takes a seat for a term: the role, the public row, the disclosure. Called by acts that permit."""
+    """Grant a person the council member role on a seat for a term, publish it and return the membership.
+
+    Raises `Refused` if the person or the seat has an overlapping term. The caller must check the permission.
+    """
     require(until_on is None or until_on > from_on, TERM_OF_NO_DAY)
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
     require(not seat_queries.sits(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
@@ -103,7 +109,7 @@ def seat_member(
 def end_member(
     by: Actor, place: Place, person_id: int, on: date, now: datetime, *, why: str = "resigned"
 ) -> None:
-    """What ends a term before its day is registered: a written resignation, off the roll, death. Never a removal."""
+    """End a member's term early, as of `on`, because they resigned in writing, left the roll or died."""
     permit(by, "council.end_member", place.id, place.path)
     require(why in seat_rules.LEFT, refusals.WRONG_CHOICE)
     if why == "off_roll":
@@ -113,7 +119,7 @@ def end_member(
 
 
 def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
-    """A member gives the seat up from a day on."""
+    """Resign `by`'s own council seat as of `on`, which must not be in the past."""
     permit(by, "council.resign", place.id, place.path)
     require(on >= now.astimezone(ZONE).date(), seat_rules.RESIGNED_IN_PAST)
     _leave(by, place, by.id, on, "resigned", now)
@@ -122,7 +128,8 @@ def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
 def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: datetime) -> None:
     holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, TERM_OF_NO_DAY)
-    if last := member_queries.last_attended(place.id, person_id):  # its base is the members of its day
+    # a past session's quorum base must not change
+    if last := member_queries.last_attended(place.id, person_id):
         first = queries.day_of(last) + timedelta(days=last.ended_at is not None)
         require(on >= first, seat_rules.LEFT_BEFORE_SESSION, session=last.code)
     holding.until_on = on
@@ -130,8 +137,8 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
     people_hooks.role_ended.emit(holding, now)
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
-        return  # a role given before seats were kept: the role's own disclosure says it
-    again, row.left_why = bool(row.left_why), row.left_why or why  # the row keeps the first reason
+        return  # the role predates seats; its own log entry records the end
+    again, row.left_why = bool(row.left_why), row.left_why or why  # keep the first reason
     for renewal in seat_queries.renewals(row.seat_id, person_id, on):
         renewal.until_on = renewal.from_on
         people_hooks.role_ended.emit(renewal, now)
@@ -150,6 +157,6 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
     )
     followed = seat_queries.sits(seat.id, on, None)
     if (again or followed) and seat_queries.open_vacancy(seat.id) is None:
-        return  # leaves sooner than was said, and who follows is chosen already
-    filled(seat, on, now)  # a vacancy noted for a later day gives way to this one
+        return  # a successor has already been chosen
+    filled(seat, on, now)  # supersede any vacancy recorded for a later date
     note_vacancy(by, place, seat, on, now, early=True)

@@ -1,4 +1,4 @@
-"""Who makes the base of a session: the council's members in office, or those of its standing committee."""
+"""Queries on a session's members: the council members in office, or those on its standing committee."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from micro_projects.extensions import db
 
 
 def members_of(session: CouncilSession) -> list[Member]:
-    """Members on the session's day: of the council, or those of them whom the council put on its committee."""
+    """Return the members in office on the session's day; for a committee session, only the committee's members."""
     in_office = queries.members(session.place_id, queries.day_of(session))
     if session.committee_id is None:
         return in_office
@@ -32,19 +32,19 @@ def members_of(session: CouncilSession) -> list[Member]:
 
 
 def names_in(session: CouncilSession) -> dict[int, str]:
-    """How the session names its members, by person."""
+    """Return the display names of a session's members, keyed by person id."""
     return {m.person_id: m.name for m in members_of(session)}
 
 
 def signers(session: CouncilSession, round_: int) -> list[queries.SignLine]:
-    """Who is to sign the minutes in one round, named as the minutes name them."""
+    """Return the signers of a session's minutes in one signing round, with the names used in the minutes."""
     lines = [one for one in queries.sign_lines(session.id) if one.round == round_]
     names = names_in(session)
     return [one._replace(name=names.get(one.person_id, one.name)) for one in lines]
 
 
 def last_attended(place_id: int, person_id: int) -> CouncilSession | None:
-    """The latest session that was opened and to which a member came."""
+    """Return the latest opened session in a community that the person attended, or None."""
     came = exists().where(Attendance.session_id == CouncilSession.id, Attendance.person_id == person_id)
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id, SubjectRow.kind == CouncilSession.KIND)
@@ -53,7 +53,7 @@ def last_attended(place_id: int, person_id: int) -> CouncilSession | None:
 
 
 class Aside(NamedTuple):
-    """One item of a coming session from which a member stands aside."""
+    """A member's recusal from one item of an upcoming session."""
 
     session: str
     starts_at: datetime
@@ -65,7 +65,7 @@ class Aside(NamedTuple):
 
 
 def next_aside(place_id: int, person_id: int) -> list[Aside]:
-    """From which items of the sessions still to be held somebody stands aside: one statement."""
+    """Return a person's recusals in a community's upcoming and running sessions, in chronological order."""
     return [Aside(*row) for row in db.session.execute(*_select_next_aside(place_id, person_id))]
 
 
@@ -94,7 +94,7 @@ def _select_next_aside(place_id: int, person_id: int) -> Select[str, datetime, i
 
 
 def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
-    """Items in which somebody was asked in writing to stand aside: session, item, when it begins."""
+    """Return (session code, item number, start time) for each open recusal challenge against a person."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_challenged(person_id))]
 
 

@@ -1,4 +1,4 @@
-"""The council's public page: each seat with who sits there, until when, how chosen, or since when it is empty."""
+"""Pages for the council's member list, and for registering the start and end of terms."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ from micro_projects.web.preview import publish
 
 
 def today() -> date:
-    """The local day."""
+    """Return the current local date."""
     return now().astimezone(ZONE).date()
 
 
 @bp.get("/c/<place>/council")
 @allow("council.read")
 def members(place: str) -> Any:
-    """Who sits in the council; a member first reads from what they stand aside next."""
+    """Show a community's council seats, members and vacancies. A member also sees their upcoming recusals."""
     community, who = places.community(place), get_actor_or_none()
     listed = queries.members(community.id, today())
     seats = seat_queries.seats(community.id, today())
@@ -77,7 +77,7 @@ def _add_form(place: Place) -> AddMember:
 @bp.get("/c/<place>/council/new")
 @allow("council.add_member")
 def add_member(place: str) -> Any:
-    """The form for a member chosen in a regular election."""
+    """Show the form for registering a member chosen in a regular election."""
     community = places.community(place)
     _require("council.add_member", community)
     return _page("add_member", community, _add_form(community))
@@ -86,7 +86,7 @@ def add_member(place: str) -> Any:
 @bp.post("/c/<place>/council/new")
 @allow("council.add_member")
 def add_member_post(place: str) -> Any:
-    """Register a member."""
+    """Register a member chosen in a regular election."""
     community = places.community(place)
     _require("council.add_member", community)
     form = _add_form(community)
@@ -123,7 +123,7 @@ def _page(template: str, place: Place, form: Any, refused: Refused | None = None
 @bp.route("/c/<place>/council/<token>/end", methods=["GET", "POST"])
 @allow("council.end_member")
 def end_member(place: str, token: str) -> Any:
-    """Register why a term ends before its day."""
+    """Show or submit the form that ends a member's term early."""
     community, form = places.community(place), EndMember()
     _require("council.end_member", community)
     listed = queries.members(community.id, today())
@@ -142,7 +142,7 @@ def end_member(place: str, token: str) -> Any:
 @bp.route("/c/<place>/council/resign", methods=["GET", "POST"])
 @allow("council.resign")
 def resign(place: str) -> Any:
-    """A member gives the seat up."""
+    """Show or submit the form with which the current member resigns."""
     community, form = places.community(place), Resign()
     _require("council.resign", community)
     return handle_form(

@@ -1,4 +1,4 @@
-"""The council's seats (席位), who sits on which for a term, vacancies, by-elections (补选)."""
+"""Tables for council seats (席位), members' terms, vacancies and by-elections (补选)."""
 
 from datetime import date, datetime
 
@@ -14,7 +14,7 @@ from micro_projects.extensions import Base
 
 
 class CouncilSeat(Base):
-    """One seat: of a grid, of a building, or of a group (units of the area, tenants, the old …)."""
+    """A council seat, representing a grid, a building or a group such as local employers or tenants."""
 
     __tablename__ = "council_seat"
     __table_args__ = (
@@ -31,14 +31,14 @@ class CouncilSeat(Base):
     kind: Mapped[str]
     """A key of `seat_rules.SEAT_KINDS`."""
     name: Mapped[str]
-    """What it speaks for, in words: 第三网格, 三号楼, 商户."""
+    """Name of the constituency, such as 第三网格, 三号楼 or 商户."""
     grid_id: Mapped[int | None] = mapped_column(ForeignKey("place.id"))
     from_on: Mapped[date]
     until_on: Mapped[date | None]
 
 
 class CouncilMember(Base):
-    """Who sits on a seat: one row for each term. The term itself is that of the role (people), the truth of office."""
+    """One term of a member on a seat. The term's dates are in the linked role holding, the source of truth."""
 
     __tablename__ = "council_member"
 
@@ -47,13 +47,13 @@ class CouncilMember(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     seat_id: Mapped[int] = mapped_column(ForeignKey("council_seat.id"), index=True)
     chosen: Mapped[str]
-    """How: a key of `rules.CHOSEN`."""
+    """How the member was chosen: a key of `rules.CHOSEN`."""
     left_why: Mapped[str] = mapped_column(default="")
-    """Why the term ended before its day: a key of `seat_rules.LEFT`; empty while it runs, or when it ran out."""
+    """Why the term ended early, as a key of `seat_rules.LEFT`; empty otherwise."""
 
 
 class Vacancy(Base):
-    """A seat without a member (空缺), since when, and by when the by-election is due."""
+    """A vacancy (空缺) on a seat, with its start date and by-election deadline."""
 
     __tablename__ = "seat_vacancy"
     __table_args__ = (
@@ -72,15 +72,15 @@ class Vacancy(Base):
     since_on: Mapped[date]
     due_on: Mapped[date]
     early: Mapped[bool]
-    """The last member left before the term's end: only a by-election fills it."""
+    """Whether the previous member left mid-term, in which case only a by-election can fill the seat."""
     noted_at: Mapped[datetime]
     overdue_at: Mapped[datetime | None]
-    """When the clock disclosed that the by-election is overdue."""
+    """When the scheduler published that the by-election is overdue."""
     filled_at: Mapped[datetime | None]
 
 
 class ByElection(HasState, Base):
-    """One by-election for one vacancy: announced, counted, certified by the supervisors; then the seat is filled."""
+    """A by-election for one vacancy. It is announced, counted and then certified by the affairs supervisors."""
 
     __tablename__ = "by_election"
     __table_args__ = (
@@ -104,10 +104,10 @@ class ByElection(HasState, Base):
     held_on: Mapped[date]
     venue: Mapped[str]
     until_on: Mapped[date]
-    """The last member's term, which the new one completes."""
+    """End of the new member's term, which completes the previous member's."""
     announced_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     log_root: Mapped[bytes | None]
-    """For a lot: the log's root after the candidates were disclosed."""
+    """For a random draw, the public log's root hash after the candidates were published."""
     lot_number: Mapped[str] = mapped_column(default="")
     entitled: Mapped[int | None]
     took_part: Mapped[int | None]
@@ -115,14 +115,14 @@ class ByElection(HasState, Base):
     counted_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     certified_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     reason: Mapped[str] = mapped_column(default="")
-    """Why it is void."""
+    """Why the by-election was voided."""
     reason_told: Mapped[str] = column_property(
         telling.redact_column_among(reason, "seat.by_election_void", LogEntry.place_id == place_id)
     )
 
 
 class Candidate(Base):
-    """A candidate of a by-election; the votes are written once, when it is counted."""
+    """A by-election candidate. `votes` is written once, at the count."""
 
     __tablename__ = "by_election_candidate"
     __table_args__ = (CheckConstraint("votes IS NULL OR votes >= 0", name="votes"),)
@@ -155,7 +155,7 @@ add_check_trigger(
         "OR (OLD.left_why <> '' AND NEW.left_why <> OLD.left_why)"
     ),
 )
-# One sitting member for each seat and time, whether a member comes or a term is made longer.
+# Terms on a seat must not overlap, whether a member is added or a term extended.
 _OVERLAPS = (
     "h.from_on < COALESCE({until}, '9999-12-31') AND {since} < COALESCE(h.until_on, '9999-12-31') "
     "AND (h.until_on IS NULL OR h.until_on > h.from_on)"

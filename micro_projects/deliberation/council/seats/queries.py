@@ -1,4 +1,4 @@
-"""Reading the seats: who sits where, what is vacant since when, by-elections."""
+"""Queries on council seats, terms, vacancies and by-elections."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
-    """A council's seats on a day, by number."""
+    """Return a community's council seats that exist on a date, ordered by number."""
     return db.session.scalars(*_select_seats(place_id, on)).all()
 
 
@@ -42,13 +42,13 @@ def _select_seats(place_id: int, on: date) -> Select[CouncilSeat]:
 
 
 def seat(place_id: int, number: int) -> CouncilSeat:
-    """One seat; refused (404) when there is none."""
+    """Return a community's council seat with this number. Raises `Refused` (404) if there is none."""
     query = select(CouncilSeat).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
     return require_found(db.session.scalar(query), NO_SEAT)
 
 
 def number_taken(place_id: int, number: int) -> bool:
-    """Whether the council has, or had, a seat of that number."""
+    """Return whether the community's council has ever had a seat with this number."""
     return db.session.scalar(*_number_taken(place_id, number)) is not None
 
 
@@ -58,7 +58,7 @@ def _number_taken(place_id: int, number: int) -> Select[int]:
 
 
 def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
-    """Whether somebody sits on a seat at any time of a term."""
+    """Return whether the seat is occupied at any time from `from_on` until `until_on` (None: indefinitely)."""
     query = (
         select(CouncilMember.holding_id)
         .join(RoleHolding, RoleHolding.id == CouncilMember.holding_id)
@@ -68,14 +68,14 @@ def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
 
 
 def renewals(seat_id: int, person_id: int, on: date) -> Sequence[RoleHolding]:
-    """Somebody's terms on a seat that begin on a day or later."""
+    """Return a person's role holdings on a seat that start on or after the date `on`."""
     query = select(RoleHolding).join(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
     query = query.where(CouncilMember.seat_id == seat_id, RoleHolding.person_id == person_id)
     return db.session.scalars(query.where(RoleHolding.from_on >= on)).all()
 
 
 def in_office(place_id: int, from_on: date, until_on: date | None) -> set[int]:
-    """Who is a member of a council, on whichever seat, at any time of a term."""
+    """Return the ids of everyone on a community's council at any time from `from_on` until `until_on`."""
     query = select(RoleHolding.person_id).where(
         RoleHolding.place_id == place_id, RoleHolding.role == "council_member", _during(from_on, until_on)
     )
@@ -100,7 +100,7 @@ class Term(NamedTuple):
 
 
 def terms(seat_id: int) -> list[Term]:
-    """Everybody who ever sat on a seat, the newest first."""
+    """Return all terms ever held on a seat, newest first."""
     query = (
         select(
             CouncilMember.seat_id,
@@ -119,7 +119,7 @@ def terms(seat_id: int) -> list[Term]:
 
 
 def open_vacancy(seat_id: int) -> Vacancy | None:
-    """The vacancy of a seat that nobody has filled."""
+    """Return the seat's unfilled vacancy, or None."""
     return db.session.scalars(*_open_vacancy(seat_id)).first()
 
 
@@ -129,21 +129,21 @@ def _open_vacancy(seat_id: int) -> Select[Vacancy]:
 
 
 def vacancies(place_id: int) -> dict[int, Vacancy]:
-    """Open vacancies of a council, by seat."""
+    """Return a community's unfilled council vacancies, keyed by seat id."""
     query = select(Vacancy).join(CouncilSeat, CouncilSeat.id == Vacancy.seat_id)
     query = query.where(CouncilSeat.place_id == place_id, Vacancy.filled_at.is_(None))
     return {row.seat_id: row for row in db.session.scalars(query)}
 
 
 class Empty(NamedTuple):
-    """A seat nobody sits on, and since when."""
+    """An empty seat and the date since which it has been empty."""
 
     seat_id: int
     since_on: date
 
 
 def unnoted(on: date) -> list[Empty]:
-    """Seats of every council without a member on a day, or one to come, that no vacancy notes yet: one statement."""
+    """Return the seats, in all communities, with no current or incoming member on `on` and no open vacancy record."""
     return [Empty(*row) for row in db.session.execute(*_unnoted(on))]
 
 
@@ -153,7 +153,7 @@ def _unnoted(on: date) -> Select[int, date]:
 
 
 def select_unnoted(on: Day) -> Select[int, date]:
-    """The statement for it."""
+    """Build the query for empty seats without a vacancy record; rows are (seat id, empty since)."""
     ended: ColumnElement[Any] = (
         select(func.max(RoleHolding.until_on))
         .join(CouncilMember, RoleHolding.id == CouncilMember.holding_id)
@@ -186,7 +186,7 @@ def select_unnoted(on: Day) -> Select[int, date]:
 
 
 def overdue(on: date) -> Sequence[Vacancy]:
-    """Vacancies whose by-election is late and was not disclosed as such."""
+    """Return the unfilled vacancies that are past their deadline on `on` and not yet published as overdue."""
     query = select(Vacancy).where(
         Vacancy.filled_at.is_(None), Vacancy.due_on < on, Vacancy.overdue_at.is_(None)
     )
@@ -194,13 +194,13 @@ def overdue(on: date) -> Sequence[Vacancy]:
 
 
 def terms_ending(on: date, until: date) -> list[tuple[int, int, date, str]]:
-    """Members whose term ends in these days: holding, person, the day, the community's code."""
+    """Return (holding id, person id, end date, community code) for council terms ending after `on` and by `until`."""
     rows = db.session.execute(select_terms_ending(on, until))
     return [(row[0], row[1], row[2], row[3]) for row in rows if row[2] is not None]
 
 
 def select_terms_ending(on: Day, until: Day) -> Select[int, int, date | None, str]:
-    """The statement for it."""
+    """Build the query for current council terms that expire after `on` and by `until`."""
     return (
         select(RoleHolding.id, RoleHolding.person_id, RoleHolding.until_on, Place.code)
         .join(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
@@ -212,7 +212,7 @@ def select_terms_ending(on: Day, until: Day) -> Select[int, int, date | None, st
 
 
 def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
-    """Members of grid and building seats who stand on no roll of their community, below these paths."""
+    """Return (community code, person token, name) of grid and building members under `paths` who are off the roll."""
     entry = (
         select(RollEntry.id)
         .where(
@@ -241,20 +241,20 @@ def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
 
 
 def by_election(place_id: int, by_election_id: int) -> ByElection:
-    """One by-election; refused (404) when there is none."""
+    """Return a community's by-election with this id. Raises `Refused` (404) if there is none."""
     row = db.session.get(ByElection, by_election_id)
     return require_found(row if row and row.place_id == place_id else None, NO_BY_ELECTION)
 
 
 def running(vacancy_id: int) -> ByElection | None:
-    """The by-election for a vacancy's seat that is announced or counted."""
+    """Return the announced or counted by-election for the vacancy's seat, or None."""
     query = select(ByElection).join(Vacancy, Vacancy.seat_id == ByElection.seat_id)
     query = query.where(Vacancy.id == vacancy_id, ByElection.state.in_(("announced", "counted")))
     return db.session.scalar(query)
 
 
 def by_elections(place_id: int, seat_id: int | None = None) -> Sequence[ByElection]:
-    """A council's by-elections, or those for one of its seats, newest first."""
+    """Return the latest 50 by-elections of a community, or of one of its seats, newest first."""
     query = select(ByElection).where(ByElection.place_id == place_id)
     if seat_id is not None:
         query = query.where(ByElection.seat_id == seat_id)
@@ -262,7 +262,7 @@ def by_elections(place_id: int, seat_id: int | None = None) -> Sequence[ByElecti
 
 
 class Standing(NamedTuple):
-    """A candidate with the votes, once counted."""
+    """A by-election candidate with their name and person token."""
 
     row: Candidate
     name: str
@@ -270,7 +270,9 @@ class Standing(NamedTuple):
 
 
 def candidates(by_election_id: int) -> list[Standing]:
-    """The candidates in the order they were announced, named in full: nobody can vote for 张**."""  # zh only
+    """Return a by-election's candidates in announced order, with full, unmasked names so that voters can identify
+    them.
+    """  # zh only
     query = (
         select(Candidate, Person.public_name, Person.token)
         .join(Person, Person.id == Candidate.person_id)
@@ -282,7 +284,9 @@ def candidates(by_election_id: int) -> list[Standing]:
 
 
 def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
-    """By-elections in or below these places that somebody must go on with, and the seat's number."""
+    """Return (community, by-election, seat number) for by-elections under `paths` awaiting a count or
+    certification.
+    """
     return [(r[0], r[1], r[2]) for r in db.session.execute(*_waiting(paths))] if paths else []
 
 
@@ -297,7 +301,7 @@ def _waiting(below: Sequence[str]) -> Executable:
 
 
 def vacancies_in(paths: Sequence[str]) -> list[tuple[Place, CouncilSeat, Vacancy]]:
-    """Open vacancies in or below these places with no by-election running."""
+    """Return (community, seat, vacancy) for open vacancies under `paths` that have no by-election running."""
     return [(r[0], r[1], r[2]) for r in db.session.execute(*_vacancies(paths))] if paths else []
 
 

@@ -1,4 +1,4 @@
-"""Seats of the council (席位): kinds, how a seat is filled, when a by-election is late, who won it. Pure."""
+"""Pure rules for council seats (席位) and by-elections: states, deadlines and determining the winner."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ BY_ELECTION = Machine(
         step("announced", "count", "counted", "committee worker", "sessions"),
         step("announced", "void", "void", "committee worker", "sessions"),
         step("counted", "certify", "certified", "affairs", "sessions"),
-        # the supervisors say that it was not held as announced: it is held again
+        # The supervisors decline to certify, so the by-election must be repeated.
         step("counted", "void", "void", "affairs", "sessions"),
     ),
     finals=("certified", "void"),
@@ -31,16 +31,15 @@ BY_ELECTION_STATES = {
 assert BY_ELECTION.states == set(BY_ELECTION_STATES)
 
 SEAT_KINDS = {"grid": N_("网格"), "building": N_("楼栋"), "group": N_("单位或群体")}
-"""What a seat speaks for."""
+"""Kinds of constituency that a seat can represent, with labels."""
 LEFT = {
     "resigned": N_("本人辞去"),
     "off_roll": N_("已不在本社区名册上"),
     "deceased": N_("去世"),
 }
-"""Why a term ends before its day. The council cannot remove a member: whoever was chosen by residents is not
-voted out by colleagues."""
+"""Reasons for a term to end early. Removal is not one: colleagues cannot vote out a member chosen by residents."""
 TERM_ENDING = timedelta(days=30)
-"""How long before its end a term's holder is reminded."""
+"""How long before a term ends its holder is reminded."""
 LATEST = date(9999, 12, 31)
 
 NO_SEAT = Refusal("no_seat", N_("本社区议事会没有这个席位。"), N_("请从成员页面的席位表里选择。"), 404)
@@ -118,27 +117,29 @@ NOT_OFF_ROLL = Refusal(
 
 
 def due(since: date, days: int) -> date:
-    """The last day by which a vacancy must be filled."""
+    """Return the last day for filling a vacancy: `days` calendar days after `since`."""
     return since + timedelta(days=days)
 
 
 def winner(votes: Mapping[int, int]) -> int | None:
-    """The candidate with more votes than every other; nobody when two are first, or nobody has a vote."""
+    """Return the key of the candidate with the most votes, or None on a tie for first place or if nobody has a
+    vote.
+    """
     best = max(votes.values(), default=0)
     first = [one for one, count in votes.items() if count == best]
     return first[0] if best > 0 and len(first) == 1 else None
 
 
 def is_six_dice(number: str) -> bool:
-    """Whether a public number is what was announced for a by-election's lot: six throws of a die."""
+    """Return whether `number` is six digits from 1 to 6, the dice throws that seed a by-election's random draw."""
     return re.fullmatch("[1-6]{6}", number) is not None
 
 
 def drawn(tokens: Sequence[str], log_root: bytes, number: str) -> str:
-    """The candidate's code that comes first in the public lot (procedure: Lots)."""
+    """Return the token of the candidate who wins the random draw seeded by the log root and the public number."""
     return lot.draw(tokens, log_root, number).order[0]
 
 
 def counts_right(entitled: int, took_part: int, votes: Sequence[int]) -> bool:
-    """Whether the numbers of a poll can be true together."""
+    """Return whether a poll's figures are consistent: no negatives, and total votes <= turnout <= electorate."""
     return 0 <= took_part <= entitled and all(v >= 0 for v in votes) and sum(votes) <= took_part

@@ -1,4 +1,4 @@
-"""A seat's page: who sat there, the vacancy and its by-elections; making seats, holding by-elections."""
+"""Pages for viewing and creating council seats and for running by-elections."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from micro_projects.web.preview import publish
 @bp.get("/c/<place>/council/seats/<int:number>")
 @allow("council.read")
 def council_seat(place: str, number: int) -> Any:
-    """One seat, its members, its vacancy, its by-elections."""
+    """Show one council seat with its past and present members, vacancy and by-elections."""
     return _seat_page(places.community(place), number)
 
 
@@ -67,7 +67,7 @@ def _seat_page(place: Place, number: int, **more: Any) -> str:
 @bp.route("/c/<place>/council/seats/new", methods=["GET", "POST"])
 @allow("council.add_seat")
 def add_seat(place: str) -> Any:
-    """Make a seat."""
+    """Show or submit the form for creating a council seat."""
     community, form = places.community(place), AddSeat()
     require(may(get_actor(), "council.add_seat", community.id, community.path), NOT_ALLOWED)
     grids = {grid.code: grid for grid in places.grids(community.id)}
@@ -94,7 +94,7 @@ def add_seat(place: str) -> Any:
 @bp.route("/c/<place>/council/seats/<int:number>/by-election", methods=["GET", "POST"])
 @allow("seat.announce")
 def announce(place: str, number: int) -> Any:
-    """Announce a by-election."""
+    """Show or submit the form for announcing a by-election for a seat."""
     community, form = places.community(place), Announce()
     require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
     seat = seat_queries.seat(community.id, number)
@@ -120,7 +120,10 @@ def _back(place: str, number: int) -> Any:
 
 
 def _latest(place: Place, number: int) -> ByElection:
-    """The seat's newest by-election, which must be the one that the page showed."""
+    """Return the seat's latest by-election.
+
+    Raises `Refused` if there is none or it is not the one the page showed.
+    """
     seat = seat_queries.seat(place.id, number)
     elections = seat_queries.by_elections(place.id, seat.id)
     row = seat_queries.by_election(place.id, elections[0].id if elections else 0)
@@ -129,7 +132,10 @@ def _latest(place: Place, number: int) -> ByElection:
 
 
 def _votes() -> dict[int, int]:
-    """By candidate's number. What cannot be read is not nought: another would be elected."""
+    """Parse the submitted votes, keyed by candidate number.
+
+    An unreadable value raises `Refused` (422): treating it as zero could elect the wrong candidate.
+    """
     return {
         candidate: require_found(as_typed(typed), seat_rules.VOTES_UNREAD, number=candidate)
         for name, typed in request.form.items()
@@ -140,7 +146,7 @@ def _votes() -> dict[int, int]:
 @bp.post("/c/<place>/council/seats/<int:number>/count")
 @allow("seat.count")
 def count(place: str, number: int) -> Any:
-    """Enter what was counted."""
+    """Submit the vote counts, or the draw's public number, for a seat's by-election."""
     community, form = places.community(place), Count()
     return handle_form(
         form,
@@ -163,7 +169,7 @@ def count(place: str, number: int) -> Any:
 @bp.post("/c/<place>/council/seats/<int:number>/certify")
 @allow("seat.certify")
 def certify(place: str, number: int) -> Any:
-    """The supervisors say that it was held as announced."""
+    """Certify a seat's counted by-election, which seats the winner."""
     community = places.community(place)
     return handle_form(
         None,
@@ -177,14 +183,14 @@ def certify(place: str, number: int) -> Any:
 @bp.post("/c/<place>/council/seats/<int:number>/void")
 @allow("seat.count")
 def void_before(place: str, number: int) -> Any:
-    """It could not be held."""
+    """Void an announced by-election that could not be held."""
     return _void(place, number)
 
 
 @bp.post("/c/<place>/council/seats/<int:number>/not-certified")
 @allow("seat.certify")
 def not_certified(place: str, number: int) -> Any:
-    """The supervisors say that it was not held as announced."""
+    """Void a counted by-election that the supervisors decline to certify."""
     return _void(place, number)
 
 

@@ -1,4 +1,4 @@
-"""What acts about seats share: a seat's disclosure, a vacancy noted with its deadline, a vacancy filled."""
+"""Helpers shared by the seat commands: publish a log entry, and open or close a vacancy."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ VACANT = N_("居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺�
 def of_seat(
     kind: str, sentence: Sentence, place: Place, seat: CouncilSeat, now: datetime, **facts: Any
 ) -> None:
-    """Disclose something about a seat. Before a district's log begins there is nothing to write into."""
+    """Publish a log entry about a seat. Does nothing if the district's public log has not been started."""
     if not has_log():
         return
     named = {"name": seat.name, "number": seat.number, "seat_kind": seat.kind}
@@ -33,7 +33,7 @@ def of_seat(
 def note_vacancy(
     by: Actor, place: Place, seat: CouncilSeat, since: date, now: datetime, *, early: bool
 ) -> Vacancy:
-    """A seat is, or will be, without a member; the pack in force says how long at most."""
+    """Record, publish and return a seat's vacancy from `since`, with the deadline set by the cycle rules."""
     until = seat_rules.due(since, cycles.pack_of(place.id).vacancy_days)
     row = Vacancy(seat_id=seat.id, since_on=since, due_on=until, early=early, noted_at=now)
     db.session.add(row)
@@ -53,7 +53,7 @@ def note_vacancy(
 
 
 def filled(seat: CouncilSeat, from_on: date, now: datetime) -> None:
-    """A member comes, or an earlier vacancy takes its place: the vacancy, if there was one, is over."""
+    """Close the seat's open vacancy, if any, because a member was seated or an earlier vacancy replaces it."""
     vacancy = seat_queries.open_vacancy(seat.id)
     if vacancy is not None:
         vacancy.filled_at = now

@@ -1,7 +1,4 @@
-"""A secret vote: called with a key pair of its own, cast sealed, opened in random order, or dropped unread.
-
-docs/decisions/secret-vote.md says who can learn what, before, during and after.
-"""
+"""Commands for a secret vote: create its key pair, seal ballots, and open them in random order or discard them."""
 
 from __future__ import annotations
 
@@ -37,19 +34,22 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import permit
 
 SLIP_LENGTH, SLIP_GROUP = 8, 4
-"""34.8 random bits and the check: a few dozen wrong ones are let through before waiting."""
+"""About 34.8 random bits plus a check character; a few dozen wrong attempts are allowed before rate limiting."""
 VISITOR = Actor(None, "持表决码的成员")  # zh only
-"""Whoever types a code on the tablet: nobody signed in."""
+"""The anonymous actor for whoever types a code on the shared tablet."""
 
 
 def begin(motion: Motion) -> None:
-    """The vote was called: a key pair for it alone."""
+    """Generate the key pair for a motion's secret vote and store its public key."""
     db.session.add(SecretVote(motion_id=motion.id, public_key=secret_keys.pairs().make()))
     db.session.flush()
 
 
 def cast(hall: SessionState, motion: Motion, person_id: int, choice: str) -> None:
-    """Seal a member's vote, in place of what they cast before. The caller has looked whether they may vote."""
+    """Encrypt and store a member's secret ballot, replacing any earlier one.
+
+    The caller checks that the member may vote. Raises `Refused` if they attend by phone.
+    """
     require(hall.here[person_id].channel != "phone", vote_refusals.SECRET_BY_PHONE)
     vote = db.session.get_one(SecretVote, motion.id)
     key = (SecretSealed.motion_id == motion.id, SecretSealed.person_id == person_id)
@@ -63,13 +63,17 @@ def cast(hall: SessionState, motion: Motion, person_id: int, choice: str) -> Non
 
 
 def take_away(motion: Motion, person_id: int) -> None:
-    """A member leaves or stands aside: what they cast goes unread, and a code they were given."""
+    """Delete a member's sealed ballot, register entry and voting code, because they left or were recused."""
     for table in (SecretSealed, SecretMark, SecretSlip):
         db.session.execute(delete(table).where(table.motion_id == motion.id, table.person_id == person_id))
 
 
 def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
-    """Open what was cast: ballots in the order of random numbers, the sealed rows gone, the key after the commit."""
+    """Decrypt a secret vote's ballots, store them shuffled under random ids and return the count per choice.
+
+    Deletes the sealed rows, and the key after the commit. Raises `Refused` if there are fewer than five ballots or
+    the key is lost.
+    """
     marks = hall.marks.get(motion.id, set())
     few = vote_rules.SMALLEST_SECRET
     require(len(marks) >= few, vote_refusals.TOO_FEW_BALLOTS, voted=len(marks), least=few)
@@ -88,7 +92,7 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
 
 
 def drop(motion: Motion) -> None:
-    """The vote ends without a result: nothing is opened, the register goes too, and nobody can open it any more."""
+    """End a secret vote without a result, deleting its sealed ballots, voter register and key."""
     db.session.execute(delete(SecretSealed).where(SecretSealed.motion_id == motion.id))
     db.session.execute(delete(SecretMark).where(SecretMark.motion_id == motion.id))
     _end(motion)
@@ -103,9 +107,10 @@ def _end(motion: Motion) -> None:
 
 @in_session
 def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int, now: datetime) -> str:
-    """A one-time code for a member in the room without a phone, to be typed on the shared tablet; shown once.
+    """Issue and return a one-time code with which a member present in person votes on the shared tablet.
 
-    One not used yet ends with the next. Once it was used there is no other: nobody can vote over it.
+    Only its HMAC is stored. A new code replaces an unused one; none is issued once the member has voted, so nobody
+    can overwrite the ballot.
     """
     permit(by, "motion.give_slip", session.place_id, session.path)
     hall = halls.load_session_state(session)
@@ -130,14 +135,17 @@ def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int
 def vote_by_slip(
     by: Actor, session: CouncilSession, motion: Motion, code: str, choice: str, now: datetime
 ) -> None:
-    """The vote of the member whose code was typed on the tablet, once. `by` is `VISITOR`, whoever is signed in."""
+    """Cast the secret ballot of the member who holds the one-time `code`, and mark the code used.
+
+    `by` is always `VISITOR`, regardless of who is signed in on the tablet.
+    """
     permit(by, "motion.vote_by_slip", session.place_id, session.path)
     hall = halls.load_session_state(session)
     _require_secret(hall, motion)
     slip = require_found(secret_queries.slip(motion.id, code), vote_refusals.NO_SLIP)
     require(not slip.used, vote_refusals.SLIP_USED)
     require(slip.person_id in {m.person_id for m in hall.voters(motion)}, refusals.RECUSED)
-    # whoever kept a copy of the code cannot vote over what its owner cast on their own phone
+    # A copy of the code must not overwrite a ballot cast on the member's own phone.
     require(slip.person_id not in hall.marks.get(motion.id, ()), vote_refusals.VOTED_ALREADY)
     cast(hall, motion, slip.person_id, choice)
     slip.used = True
@@ -153,11 +161,11 @@ def _require_secret(hall: SessionState, motion: Motion) -> None:
 
 
 def can_open(motion: Motion) -> bool:
-    """Whether the key of a running vote is there."""
+    """Return whether the private key of the motion's running secret vote is still available."""
     return secret_queries.key(motion.id) is not None
 
 
 def note_wrong(by: Actor, session_code: str, now: datetime) -> None:
-    """Remember a wrong code for the waiting rule. Which code it was is not kept."""
+    """Count a wrong voting code towards the session's rate limit. The code itself is not stored."""
     permit(by, "motion.vote_by_slip", 0, "")
     record_attempts([secret_queries.attempt_key(session_code)], now)

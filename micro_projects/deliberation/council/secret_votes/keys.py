@@ -1,7 +1,6 @@
-"""A secret vote's key pair: the private half is a file of its own, never in the database or its back-ups.
+"""Key pairs for secret votes. The private key is a separate file, never in the database or its backups.
 
-It goes when the vote ended, whichever way: after the commit that ended it, or with the clock's next tick when the power
-went between.
+It is destroyed after the commit that ends the vote, or by the scheduler if a crash intervened.
 """
 
 from __future__ import annotations
@@ -18,21 +17,24 @@ from micro_projects.kernel.key_pairs import KeyPairs
 from micro_projects.kernel.sealing import PrivateKey
 
 SEALED_SIZE = 16
-"""What is sealed is padded to so many bytes, whatever it says."""
+"""Size in bytes to which every choice is padded before encryption."""
 
 
 def pairs() -> KeyPairs:
-    """The keys of running votes, beside those of rounds."""
+    """Return the store of key pairs for running secret votes, in the ``sessions`` folder of the key directory."""
     keys: Path = current_app.extensions["settings"].keys
     return KeyPairs(keys / "sessions")
 
 
 def slip_mac(key: PrivateKey, code: str) -> bytes:
-    """What the database keeps of a code on a slip; without the key's file nobody can try codes on it."""
+    """Return the HMAC stored for a one-time voting code.
+
+    It is keyed by the private key, to prevent offline guessing.
+    """
     return hmac.digest(sha256(b"slip\x00" + key.encode()).digest(), code.encode(), "sha256")
 
 
 def destroy_after_commit(public_key: bytes) -> None:
-    """The vote ends with this act: once that is written for good, its key goes; not when it is rolled back."""
+    """Shred the matching private key file once the current transaction is durably committed, but not on rollback."""
     file = pairs().path(public_key)
     once_written(lambda: atomic_file.shred(file))

@@ -1,6 +1,7 @@
-"""A secret vote (无记名表决): who voted, apart from what was voted. No row says when, none leads from one to the other.
+"""Tables for secret votes (无记名表决). Voters and ballots are stored apart, with no timestamps or links between
+them.
 
-docs/decisions/secret-vote.md. The triggers stand in `motions.models`, beside those of votes by name.
+Their triggers are in `motions.models`, with those for named votes.
 """
 
 from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint
@@ -10,7 +11,7 @@ from micro_projects.extensions import Base
 
 
 class SecretVote(Base):
-    """The public half of the key pair made when the vote was called; the other half is a file (`keys`)."""
+    """The public key of a running secret vote. The private key is a file (see `keys`)."""
 
     __tablename__ = "secret_vote"
 
@@ -19,7 +20,7 @@ class SecretVote(Base):
 
 
 class SecretMark(Base):
-    """The register: this member has voted."""
+    """Register entry showing that a member has voted in a secret vote."""
 
     __tablename__ = "secret_mark"
     __table_args__ = {"sqlite_with_rowid": False}
@@ -29,7 +30,7 @@ class SecretMark(Base):
 
 
 class SecretSealed(Base):
-    """What a member cast, sealed while the vote runs; replaced when they change it, deleted when it is opened."""
+    """A member's encrypted ballot during the vote; replaced if they change it, deleted when the ballots are opened."""
 
     __tablename__ = "secret_sealed"
     __table_args__ = (
@@ -43,7 +44,7 @@ class SecretSealed(Base):
 
 
 class SecretBallot(Base):
-    """One opened ballot under a random number, written in the order of these numbers. Whose it is nothing says."""
+    """One opened ballot. It has a random id, is inserted in id order and has no link to its voter."""
 
     __tablename__ = "secret_ballot"
     __table_args__ = (
@@ -57,7 +58,7 @@ class SecretBallot(Base):
 
 
 class SecretSlip(Base):
-    """A one-time code (表决码) for the shared tablet, for a member without a phone: its HMAC. Gone with the vote."""
+    """HMAC of a one-time code (表决码) for voting on the shared tablet. Deleted when the vote ends."""
 
     __tablename__ = "secret_slip"
     __table_args__ = {"sqlite_with_rowid": False}

@@ -1,4 +1,4 @@
-"""Reading a secret vote: the codes given, the keys kept."""
+"""Queries on running secret votes: keys, one-time codes and the rate limit on wrong codes."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.sealing import PrivateKey
 
 TRIES = 30
-"""Wrong codes at one session's tablet within `community.people.rules.WINDOW` before waiting."""
+"""Wrong codes allowed per session within `community.people.rules.WINDOW` before rate limiting."""
 
 
 def slip(motion_id: int, code: str) -> SecretSlip | None:
-    """The slip of a plain code; None when nobody was given it, or it was replaced."""
+    """Return the record of a normalised one-time voting code, or None if the code is unknown or the key is lost."""
     private = key(motion_id)
     if private is None:
         return None
@@ -29,13 +29,13 @@ def slip(motion_id: int, code: str) -> SecretSlip | None:
 
 
 def key(motion_id: int) -> PrivateKey | None:
-    """The private half of a running vote's pair; None when it is gone."""
+    """Return the private key of a motion's running secret vote, or None if there is none."""
     vote = db.session.get(SecretVote, motion_id)
     return secret_keys.pairs().private(vote.public_key) if vote is not None else None
 
 
 def running(session_id: int) -> Motion | None:
-    """The motion voted on secretly in a session now."""
+    """Return the session's motion whose secret vote is in progress, or None."""
     query = select(Motion).where(
         Motion.session_id == session_id, Motion.state == "voting", Motion.form == "secret"
     )
@@ -43,15 +43,15 @@ def running(session_id: int) -> Motion | None:
 
 
 def public_keys() -> set[bytes]:
-    """Of every secret vote that runs, of all sessions."""
+    """Return the public keys of all secret votes in progress, across sessions."""
     return set(db.session.scalars(select(SecretVote.public_key)))
 
 
 def attempt_key(session_code: str) -> bytes:
-    """Under what wrong codes at a session's tablet are remembered."""
+    """Return the rate-limit key under which wrong codes on a session's tablet are counted."""
     return people.vault().index("code_attempt", f"session|{session_code}")
 
 
 def minutes_to_wait(session_code: str, at: datetime) -> int:
-    """How long wrong codes have to wait; a right one never does."""
+    """Return the minutes to wait after too many wrong codes in a session, or 0. Correct codes are never delayed."""
     return compute_wait_minutes(people.attempts([attempt_key(session_code)], at - WINDOW), at, TRIES)

@@ -1,4 +1,4 @@
-"""A secret vote without a phone: slips with a code from the chair's page, and the shared tablet they are typed on."""
+"""Pages for secret voting without a phone: one-time codes issued by the chair, and the shared tablet."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.transactions import begin_attempt, begin_write
 @bp.post("/sessions/<code>/motions/<int:number>/slips")
 @allow("motion.give_slip")
 def give_slip(code: str, number: int) -> Any:
-    """A one-time code for each member ticked; the page it leads to shows them."""
+    """Issue a one-time voting code for each selected member and redirect to the page that displays them."""
     session, people = queries.session(code), ticked()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
@@ -44,7 +44,10 @@ def give_slip(code: str, number: int) -> Any:
 @bp.get("/sessions/<code>/motions/<int:number>/slips")
 @allow("motion.give_slip")
 def slips(code: str, number: int) -> Any:
-    """The codes that were just given, for a quarter of an hour; the same when the page is loaded again."""
+    """Display the voting codes just issued.
+
+    They can be reloaded for 15 minutes; after that, redirect to the chair's page.
+    """
     given = read_secret(url_for("council.slips", code=code, number=number), now())
     if given is None:
         return redirect(url_for("council.chair", code=code), 303)
@@ -63,7 +66,7 @@ def slips(code: str, number: int) -> Any:
 @bp.get("/sessions/<code>/secret")
 @allow("motion.vote_by_slip")
 def tablet(code: str) -> Any:
-    """The shared tablet: the code and the vote on one page; nothing of the last voter stays."""
+    """Show the shared tablet's secret voting form, which retains nothing from the previous voter."""
     return _tablet(code)
 
 
@@ -85,7 +88,7 @@ def _tablet(code: str, errors: list[str] | None = None, status: int = 200) -> Re
 @bp.post("/sessions/<code>/secret")
 @allow("motion.vote_by_slip")
 def tablet_vote(code: str) -> Any:
-    """A code and a choice: sealed at once, and the page is empty again."""
+    """Cast a secret ballot with a one-time code, then redirect to an empty form."""
     session = queries.session(code)
     try:
         choice = chosen("choice", rules.VOTES)
@@ -104,7 +107,7 @@ def tablet_vote(code: str) -> Any:
 
 
 def _unknown(code: str) -> Refused:
-    """A code that nobody was given: remembered, or where there are too many already, only refused."""
+    """Return the error to raise for an unknown voting code, counting the attempt unless already rate-limited."""
     minutes = secret_queries.minutes_to_wait(code, now())
     if minutes:
         return Refused(vote_refusals.SLIP_WAIT, minutes=minutes)
@@ -114,7 +117,7 @@ def _unknown(code: str) -> Refused:
 
 
 def _unkept(answer: Any) -> Response:
-    """Kept by no cache, and no other site is told where its reader came from."""
+    """Add headers that prevent caching and referrer leakage to a response, and return it."""
     response: Response = answer
     response.headers["Cache-Control"] = "no-store"
     response.headers["Referrer-Policy"] = "no-referrer"

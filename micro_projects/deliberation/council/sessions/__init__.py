@@ -1,1 +1,5 @@
-"""A session itself: its tables, quorum, course."""
+"""The core of a council session: its tables, state machines, quorum rules and lifecycle.
+
+Read `rules.py` first, then `actions.py`. `hall.py` loads the `SessionState` that most council commands and pages
+work from.
+"""

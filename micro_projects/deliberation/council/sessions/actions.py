@@ -1,4 +1,4 @@
-"""The life of a session: convened, checking in, open, its items, closed. Motions: `motions.actions`."""
+"""Commands for a session's lifecycle: check-in, opening, postponing items, closing and adjourning."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ AS_TYPED = "%(text)s"
 
 
 def url(session: CouncilSession) -> str:
-    """The session's address; it never changes."""
+    """Return the session's permanent URL path."""
     return f"/sessions/{session.code}"
 
 
@@ -59,7 +59,7 @@ def new_item(
     due: AgendaDue | None = None,
     url: str = "",
 ) -> AgendaItem:
-    """A row of the agenda with its frozen papers."""
+    """Build an unsaved agenda item, with a snapshot of its title, motion text and paper hash."""
     return AgendaItem(
         session_id=session.id,
         number=number,
@@ -80,7 +80,10 @@ def new_item(
 
 
 def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaItem:
-    """An item that a member's own motion opens in the session."""
+    """Append a free topic to a session's agenda and return the item.
+
+    Raises `Refused` beyond a committee's mandate.
+    """
     committee_limits.require_within(session, [(rules.FREE, None)])
     number = 1 + max((i.number for i in halls.load_session_state(session).items), default=0)
     item = new_item(
@@ -98,7 +101,7 @@ def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaI
 
 @in_session
 def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """Begin the check-in, at the earliest two hours before the session."""
+    """Start check-in for a session. Raises `Refused` more than two hours before its start time."""
     permit(by, "session.begin", session.place_id, session.path)
     require(rules.may_check_in(now, session.starts_at), refusals.TOO_EARLY, starts=session.starts_at)
     committee_limits.require_runs(session, queries.day_of(session))
@@ -109,7 +112,7 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
 def check_in_all(
     by: Actor, session: CouncilSession, people: Sequence[int], channel: str, now: datetime
 ) -> None:
-    """The same for all who are ticked at one press."""
+    """Check in the members `people` by `channel`. Anyone but the chair may only check themselves in, as online."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     hall, chairs = halls.load_session_state(session), queries.chairs(by, session)
@@ -120,7 +123,7 @@ def check_in_all(
 
 @in_session
 def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], now: datetime) -> None:
-    """All others are in the room, says the moderator; who signed in by themselves meanwhile stays as they are."""
+    """Check in `people` as present in person, skipping those already checked in. Only the chair may do this."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session), refusals.ONLINE_ONLY)
@@ -131,7 +134,7 @@ def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], n
 
 
 def record_presence(by: Actor, hall: SessionState, person_id: int, channel: str, now: datetime) -> None:
-    """A member is here, by a channel: at the door (door_actions), by the moderator's word, or online."""
+    """Record a member's arrival by `channel`. Raises `Refused` if they are not a member or are already present."""
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.here, refusals.ALREADY_HERE)
     db.session.add(
@@ -151,7 +154,10 @@ def record_presence(by: Actor, hall: SessionState, person_id: int, channel: str,
 
 @in_session
 def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> None:
-    """A member leaves: a vote not yet declared goes with them, so the chair notes it only of who has not voted yet."""
+    """Record that a member has left the session, removing their vote from any vote in progress.
+
+    The chair cannot do this for a member who has already cast that vote.
+    """
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
@@ -165,7 +171,7 @@ def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> 
 
 
 def without_former_members(hall: SessionState, now: datetime) -> SessionState:
-    """The hall once those whose term was ended during the session have left it, with their vote."""
+    """Check out attendees whose term has ended, removing any vote in progress; return the refreshed session state."""
     former = [a for a in hall.attendance if a.left_at is None and a.person_id not in hall.names]
     for attendance in former:
         take_back_vote(hall, attendance.person_id)
@@ -176,7 +182,7 @@ def without_former_members(hall: SessionState, now: datetime) -> SessionState:
 
 @in_session
 def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """Open a session; refused below quorum, and before its time (procedure: Sessions)."""
+    """Open a session with `by` as chair. Raises `Refused` before its start time or without a quorum."""
     permit(by, "session.open", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
     committee_limits.require_runs(session, queries.day_of(session))
@@ -192,7 +198,7 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
 def note_count(
     session: CouncilSession, occasion: str, count: rules.Count, now: datetime, motion_id: int | None = None
 ) -> None:
-    """Keep a head count."""
+    """Store a head count as a `QuorumCheck` for the given occasion."""
     db.session.add(
         QuorumCheck(session_id=session.id, occasion=occasion, motion_id=motion_id, at=now, **count._asdict())
     )
@@ -201,23 +207,26 @@ def note_count(
 
 @in_session
 def put_off(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime) -> None:
-    """Leave an item for the next session: its motions lapse."""
+    """Postpone an item to the next session; its motions lapse. Raises `Refused` during a named vote on it."""
     permit(by, "item.put_off", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
     watched = hall.voting is not None and hall.voting.item_id == item.id and hall.voting.form != "secret"
-    require(not watched, refusals.VOTE_RUNNING)  # nobody stops a vote whose course they see and dislike
+    require(not watched, refusals.VOTE_RUNNING)  # nobody may stop a vote they see going badly
     leave_item(by, hall, item, now)
 
 
 def leave_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> None:
-    """An item that is not decided stays for the next session."""
+    """Postpone an undecided item and let its motions lapse. The caller must check the permission."""
     _leave(by, hall, [item], now)
 
 
 @in_session
 def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
-    """Close the session with a last head count, and draft its minutes; False: adjourned, the quorum was gone."""
+    """Close a session, postpone its remaining items and draft the minutes.
+
+    Returns False if it had no quorum and was adjourned instead. Raises `Refused` while a vote is in progress.
+    """
     permit(by, "session.close", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
@@ -238,7 +247,7 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
 
 @in_session
 def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """The moderator says that too few are here; refused while the quorum is."""
+    """Adjourn a session for lack of quorum. Raises `Refused` if it has a quorum or its start time has not come."""
     permit(by, "session.adjourn", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
     hall = halls.load_session_state(session)
@@ -248,14 +257,14 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
 
 @in_session
 def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """The clock: a session that nobody opened, or nobody closed, a day after its time."""
+    """Adjourn a session that is still unfinished a day after its start; run by the scheduler."""
     permit(by, "session.adjourn_forgotten", session.place_id, session.path)
     end_without_quorum(by, session, halls.load_session_state(session), now)
 
 
 @in_session
 def adjourn_unrecalled(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """The clock: nobody came back within the pack's minutes after the quorum was lost."""
+    """Adjourn an open session that did not regain its quorum within the recall period; run by the scheduler."""
     permit(by, "session.adjourn_unrecalled", session.place_id, session.path)
     hall = halls.load_session_state(session)
     lost = session.quorum_lost_at
@@ -265,7 +274,10 @@ def adjourn_unrecalled(by: Actor, session: CouncilSession, now: datetime) -> Non
 
 
 def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, now: datetime) -> None:
-    """The session adjourns by itself; what was decided before stands, the rest waits for the next."""
+    """Adjourn a session and publish that. Earlier decisions remain valid and the remaining items are postponed.
+
+    Drafts minutes if it had opened, and notifies officers after two consecutive sessions without quorum.
+    """
     opened = session.opened_at is not None
     count = hall.count()
     if opened:
@@ -292,7 +304,7 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, n
 
 
 def _tell_officers(session: CouncilSession, now: datetime) -> None:
-    """Two in a row without quorum: the sub-district may call a third."""
+    """Notify the sub-district's officers that they may convene a third session after two without quorum."""
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
     told = build_message(notifications.THIRD, place=place.name)
@@ -310,7 +322,9 @@ def _leave(by: Actor, hall: SessionState, items: Sequence[AgendaItem], now: date
 
 
 def members_changed(holding: RoleHolding, now: datetime) -> None:
-    """Somebody's seat began or ended while a session runs: its base is another, and who is no member has left it."""
+    """Update a community's running sessions when a council term starts or ends: check out ex-members, recheck the
+    quorum.
+    """
     if holding.role == "council_member":
         for session in live_queries.running_in(holding.place_id):
             without_former_members(halls.load_session_state(session), now)

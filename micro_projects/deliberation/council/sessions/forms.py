@@ -1,4 +1,4 @@
-"""Forms of the council: shape only."""
+"""Forms for council sessions. They validate input format only."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class Convene(Form):
-    """When and where; the agenda is built from what waits."""
+    """Form for convening a session. The agenda is built from the due motions plus these topics."""
 
     starts_at = DateTimeLocalField(
         _l("开会时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
@@ -41,24 +41,24 @@ class Convene(Form):
     submit = SubmitField(_l("通知开会"))
 
     def when(self) -> datetime:
-        """The instant, in the community's zone."""
+        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
     def topic_lines(self) -> list[str]:
-        """The topics, one each."""
+        """Return the entered topics, one per non-empty line."""
         return [line for line in (self.topics.data or "").splitlines() if line.strip()]
 
 
 class Reason(Form):
-    """Why; it is public."""
+    """Form for a single reason that will be published."""
 
     reason = StringField(_l("理由（会公开）"), [required(), at_most(200)])
     submit = SubmitField(_l("提交"))
 
 
 class Recuse(Form):
-    """Standing aside from an item."""
+    """Form for recusal from an agenda item."""
 
     item = HiddenField()
     member = HiddenField()
@@ -67,25 +67,25 @@ class Recuse(Form):
 
 
 class OutOfTurn(Form):
-    """Why somebody speaks before whoever is first; empty when it is their turn."""
+    """Form for giving a member the floor; the reason is needed only if they are not next in order."""
 
     reason = StringField(_l("先请这位的理由（会公开）"), [at_most(120), reject_personal_numbers])
 
 
 class Ruling(Form):
-    """What the chair rules on a point of order, and why."""
+    """Form for the reason behind the chair's ruling on a point of order."""
 
     reason = StringField(_l("裁定的理由（会公开）"), [required(), at_most(120), reject_personal_numbers])
 
 
 class Said(Form):
-    """What somebody said, in the chair's words."""
+    """Form for the chair's summary of a speech, for the minutes."""
 
     said = TextAreaField(_l("发言要点（写进纪要，选填）"), [at_most(600), reject_personal_numbers])
 
 
 class MoveSession(Form):
-    """Another time or place for a session that was called."""
+    """Form for changing a convened session's time or venue."""
 
     starts_at = DateTimeLocalField(
         _l("新的开会时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
@@ -96,13 +96,13 @@ class MoveSession(Form):
     submit = SubmitField(_l("改期，并通知全体成员"))
 
     def when(self) -> datetime:
-        """The instant, in the community's zone."""
+        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
 
 class Move(Form):
-    """A motion, an amendment, or a matter of one's own."""
+    """Form for the text of a motion, an amendment or a member's own topic."""
 
     text = TextAreaField(
         _l("动议内容"),
@@ -114,7 +114,7 @@ class Move(Form):
 
 
 class NameLot(Form):
-    """The public number that draws the signers, named before it is known."""
+    """Form for announcing the source and time of the public number that seeds the draw of signers."""
 
     source = StringField(
         _l("公开号码来源"),
@@ -130,13 +130,13 @@ class NameLot(Form):
     submit = SubmitField(_l("约定抽签"))
 
     def when(self) -> datetime | None:
-        """The instant, if one was given."""
+        """Return the entered time as an aware datetime in the local time zone, or None if it was left empty."""
         given: datetime | None = self.due_at.data
         return given.replace(tzinfo=ZONE) if given else None
 
 
 class Number(Form):
-    """The public number, entered by two people."""
+    """Form for entering a random draw's public number, which two people each submit."""
 
     number = StringField(
         _l("公开号码"),
@@ -148,7 +148,7 @@ class Number(Form):
 
 
 class Suggest(Form):
-    """A correction of one paragraph."""
+    """Form for proposing a correction to one paragraph of the minutes."""
 
     paragraph = IntegerField(_l("第几段"), [required()])
     text = TextAreaField(
@@ -158,19 +158,19 @@ class Suggest(Form):
 
 
 class DecideSuggestion(Form):
-    """What the moderator says to a correction."""
+    """Form for the moderator's note when accepting or rejecting a correction."""
 
     note = StringField(_l("说明（不采纳时必填，会公开）"), [at_most(200), reject_personal_numbers])
 
 
 class OfficeDecision(Form):
-    """The sub-district decides what too few council members were left to decide."""
+    """Form for the sub-district's reason when deciding a referred motion."""
 
     reason = TextAreaField(_l("理由（会公开）"), [required(), at_most(400)], render_kw={"rows": 3})
 
 
 class Topic(Form):
-    """What a required session should be about."""
+    """Form for starting a petition to convene a session."""
 
     by = HiddenField()
     topic = StringField(_l("会议议题"), [required(), at_most(120), reject_personal_numbers])
@@ -184,7 +184,7 @@ class Topic(Form):
 
 
 class Counter(Form):
-    """Whom a worker has before them."""
+    """Form for the roll code of the resident whom a community worker is assisting."""
 
     by = HiddenField()
     entry = StringField(
@@ -195,19 +195,22 @@ class Counter(Form):
     )
 
     def whom(self) -> str:
-        """Their code. One's own button has no such field: left empty at the counter, it means nobody."""
+        """Return the assisted resident's roll code, or an empty string if the user acts for themselves.
+
+        Raises `Refused` (422) if the field was submitted blank.
+        """
         code = (self.entry.data or "").strip()
         require(code or not self.entry.raw_data, FOR_WHOM)
         return code
 
 
 class Supplement(Form):
-    """Topics added after the call."""
+    """Form for adding topics to a convened session's agenda."""
 
     topics = TextAreaField(
         _l("其他议题"), [at_most(800)], description=_l("一行一个。"), render_kw={"rows": 3}
     )
 
     def topic_lines(self) -> list[str]:
-        """The topics, one each."""
+        """Return the entered topics, one per non-empty line."""
         return [line for line in (self.topics.data or "").splitlines() if line.strip()]

@@ -1,4 +1,8 @@
-"""The hall: everything about one session, read in five statements, with its head counts."""
+"""`SessionState`: one session's members, attendance, agenda, motions and votes, loaded in a fixed number of
+queries.
+
+Variables that hold one are conventionally named `hall`.
+"""
 
 from __future__ import annotations
 
@@ -36,11 +40,11 @@ from micro_projects.web.i18n.messages import format_message
 
 PENDING = ("moved", "seconded", "voting")
 DECISIVE = ("main", "defer", "refer")
-"""Kinds of motions that decide their item; an amendment, to table and a recusal do not."""
+"""Kinds of motion that decide their item; amendments, tabling and recusal motions do not."""
 
 
 class Stood(NamedTuple):
-    """A recusal as shown."""
+    """Display data for one recusal."""
 
     person_id: int
     name: str
@@ -49,7 +53,7 @@ class Stood(NamedTuple):
 
 
 class Vote(NamedTuple):
-    """A vote as shown."""
+    """Display data for one named vote."""
 
     person_id: int
     name: str
@@ -58,7 +62,7 @@ class Vote(NamedTuple):
 
 
 class Spoke(NamedTuple):
-    """A speech on the current item, and what the chair wrote down of it."""
+    """A speech on the current item, with the chair's summary of it."""
 
     number: int
     name: str
@@ -76,31 +80,31 @@ class SessionState:
     recusals: dict[int, list[Stood]]
     motions: list[Motion]
     votes: dict[int, list[Vote]]
-    """By name; of a secret vote there are none."""
+    """Named votes by motion id; a secret vote has none."""
     marks: dict[int, set[int]] = field(default_factory=dict)
-    """Who has cast a secret vote."""
+    """Person ids of those who cast a secret ballot, by motion id."""
     passes: dict[int, dict[int, int]] = field(default_factory=dict)
-    """How often a silent member was called in a roll call."""
+    """Number of unanswered roll calls, by motion id and person id."""
     excused: set[int] = field(default_factory=set)
-    """Who sent apologies."""
+    """Person ids of members who sent apologies for absence."""
     spoke: list[Spoke] = field(default_factory=list)
     former: dict[int, str] = field(default_factory=dict)
-    """Names of those who came, and whose term was ended during the session."""
+    """Names of attendees whose term ended during the session, by person id."""
 
     @property
     def here(self) -> dict[int, Attendance]:
-        """Members present now, by person."""
+        """Attendance rows of the members present now, by person id."""
         in_office = {m.person_id for m in self.members}
         return {a.person_id: a for a in self.attendance if a.left_at is None and a.person_id in in_office}
 
     @property
     def came(self) -> dict[int, Attendance]:
-        """Everybody who was there at any time, by person: their last row."""
+        """The latest attendance row of everyone who ever checked in, by person id."""
         return {a.person_id: a for a in self.attendance}
 
     @property
     def there(self) -> set[int]:
-        """Who was there while the session was open; who had left before, or was ticked by mistake, was not."""
+        """Person ids of attendees, excluding those who left before the session opened."""
         opened = self.session.opened_at
         return {
             a.person_id for a in self.attendance if opened is None or a.left_at is None or a.left_at > opened
@@ -108,29 +112,29 @@ class SessionState:
 
     @property
     def names(self) -> dict[int, str]:
-        """Members' names by person."""
+        """Display names of the current members, by person id."""
         return {m.person_id: m.name for m in self.members}
 
     @property
     def named(self) -> dict[int, str]:
-        """The same of everybody who had a part in it."""
+        """Display names of the current members and of attendees whose term has since ended, by person id."""
         return self.names | self.former
 
     def recused(self, item: AgendaItem | None) -> set[int]:
-        """Members who stand aside from an item."""
+        """Return the person ids of members recused from an item; empty if `item` is None."""
         if item is None:
             return set()
         return {r.person_id for r in self.recusals[item.id]} & {m.person_id for m in self.members}
 
     def aside(self, item: AgendaItem | None, motion: Motion | None = None) -> set[int]:
-        """Members who have no part in a vote: recused from the item, or the one whose recusal it is about."""
+        """Return the person ids excluded from a vote: members recused from the item, and a recusal motion's target."""
         aside = self.recused(item)
         if motion is not None and motion.target_id in self.names:
             aside = aside | {motion.target_id}
         return aside
 
     def count(self, item: AgendaItem | None = None, motion: Motion | None = None) -> Count:
-        """The head count for a motion, for an item, or for the session as such."""
+        """Return the head count for the session, or for an item or motion with its excluded members left out."""
         aside = self.aside(item, motion)
         return rules.head_count(
             len(self.here.keys() - aside),
@@ -140,30 +144,30 @@ class SessionState:
         )
 
     def entitled(self, item: AgendaItem, motion: Motion | None = None) -> list[Member]:
-        """Members present who may vote on an item, or on one motion of it."""
+        """Return the members present who may vote on an item, or on one of its motions."""
         here, aside = self.here, self.aside(item, motion)
         return [m for m in self.members if m.person_id in here and m.person_id not in aside]
 
     def voters(self, motion: Motion) -> list[Member]:
-        """Members present who may vote on a motion."""
+        """Return the members present who may vote on a motion."""
         return self.entitled(self.item_of(motion), motion)
 
     def voted(self, motion: Motion) -> set[int]:
-        """Who has voted on a motion, whatever its form."""
+        """Return the person ids of those who have voted on a motion, by name or secretly."""
         return self.marks.get(motion.id, set()) | {v.person_id for v in self.votes.get(motion.id, ())}
 
     def turn(self, motion: Motion) -> Member | None:
-        """Whose name is called in a roll call; None: everybody has answered, or was called twice."""
+        """Return the member to call next in a roll call, or None if all have answered or been called twice."""
         voters = {m.person_id: m for m in self.voters(motion)}
         called = vote_rules.turn(list(voters), self.voted(motion), self.passes.get(motion.id, {}))
         return voters[called] if called is not None else None
 
     def item_of(self, motion: Motion) -> AgendaItem:
-        """The item a motion is about."""
+        """Return the agenda item that a motion belongs to."""
         return next(i for i in self.items if i.id == motion.item_id)
 
     def motions_on(self, item: AgendaItem) -> list[Motion]:
-        """An item's motions as they were dealt with: what decides the item comes last, its parts in order."""
+        """Return all of an item's motions in display order, with the deciding main motion or its parts last."""
         return sorted(
             (m for m in self.motions if m.item_id == item.id),
             key=lambda m: (
@@ -175,41 +179,45 @@ class SessionState:
 
     @property
     def current(self) -> AgendaItem | None:
-        """The item being dealt with."""
+        """The open agenda item, or None."""
         return next((i for i in self.items if i.state == "open"), None)
 
     @property
     def voting(self) -> Motion | None:
-        """The motion being voted on."""
+        """The motion whose vote is in progress, or None."""
         return next((m for m in self.motions if m.state == "voting"), None)
 
     def pending(self, item: AgendaItem) -> list[Motion]:
-        """An item's motions not dealt with, in the order they are voted: recusals, procedure, amendments, main ones."""
+        """Return an item's undecided motions in voting order: recusals, procedural motions, amendments, main
+        motions.
+        """
         waiting = [m for m in self.motions if m.item_id == item.id and m.state in PENDING]
         return sorted(waiting, key=lambda m: (self.rank(m), m.number))
 
     def rank(self, motion: Motion) -> tuple[Any, ...]:
-        """What is voted first: an amendment before the part it amends."""
+        """Return a motion's sort key in voting order; an amendment ranks just before the part it amends."""
         part = next((m.part for m in self.motions if m.id == motion.amends_id), motion.part)
         return vote_rules.rank(motion.kind, part)
 
     def before(self, motion: Motion) -> list[Motion]:
-        """What has to be dealt with before a motion is put to the vote."""
+        """Return the pending motions that must be dealt with before `motion` can be put to the vote."""
         item = self.item_of(motion)
         return [m for m in self.pending(item) if self.rank(m) < self.rank(motion) and not self.is_moot(m)]
 
     def is_moot(self, motion: Motion) -> bool:
-        """Whether it asks for a recusal of somebody who stands aside already, or is no member any more."""
+        """Return whether this is a recusal motion whose target is already recused or no longer a member."""
         return motion.kind == "recuse" and (
             motion.target_id not in self.names or motion.target_id in self.recused(self.item_of(motion))
         )
 
     def may_be_secret(self, motion: Motion) -> bool:
-        """Whether a motion may be voted secretly."""
+        """Return whether the motion may be decided by secret vote."""
         return vote_rules.may_be_secret(motion.kind, self.item_of(motion).purpose)
 
     def clauses(self, motion: Motion) -> list[tuple[int, str]]:
-        """Where a member's motion may be divided now, each place with the clause after it; none when it may not be."""
+        """Return (offset, following clause) for each point where a motion can be divided; empty if it cannot be
+        now.
+        """
         item = self.item_of(motion)
         typed = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
         if not typed or any(m.amends_id == motion.id for m in self.pending(item)):
@@ -219,15 +227,15 @@ class SessionState:
         return [(at, text[at:end].strip()) for at, end in pairwise([*places, len(text)])]
 
     def mains(self, item: AgendaItem) -> list[Motion]:
-        """The motions that decide an item and are still to be voted: one, or the parts of one that was divided."""
+        """Return an item's pending main motions: one, or the parts of a divided one."""
         return [m for m in self.pending(item) if m.kind == "main"]
 
     def main_motion(self, item: AgendaItem) -> Motion | None:
-        """The first of them."""
+        """Return the item's next pending main motion, or None."""
         return next(iter(self.mains(item)), None)
 
     def decisive(self) -> list[tuple[AgendaItem, Motion, str]]:
-        """What the session decided: item, motion and the choice it means."""
+        """Return (item, motion, outcome) for each motion that decided its item; see `choice_of` for outcomes."""
         found = []
         for item in self.items:
             for motion in self.motions_on(item):
@@ -237,19 +245,22 @@ class SessionState:
         return found
 
     def overtaken(self, item: AgendaItem) -> bool:
-        """Whether an item was put off because its subject changed or ended while it was open."""
+        """Return whether an item was postponed because its subject changed or ended while it was open."""
         return any(m.state == "lapsed" and m.reason == rules.OVERTAKEN for m in self.motions_on(item))
 
     @property
     def just_overtaken(self) -> AgendaItem | None:
-        """The item that ended last, if it ended so."""
+        """The most recently ended item if it was postponed because its subject changed, otherwise None."""
         over = [item for item in self.items if item.state in ("decided", "put_off")]
         last = max(over, key=lambda item: (item.state_since, item.number), default=None)
         return last if last is not None and self.overtaken(last) else None
 
 
 def choice_of(motion: Motion) -> str | None:
-    """What a motion's result means for its subject; None when it does not decide the item."""
+    """Return a motion's outcome for its subject, or None if it does not decide the item.
+
+    Outcomes are ``carry``, ``lose``, ``defer``, ``refer``, ``to_office`` and ``to_residents``.
+    """
     if motion.kind not in DECISIVE:
         return None
     if motion.state == "carried":
@@ -257,17 +268,17 @@ def choice_of(motion: Motion) -> str | None:
     if motion.state == "lost" and motion.kind == "main":
         return "lose"
     if motion.state in ("to_office", "granted", "denied"):
-        return "to_office"  # what the sub-district makes of it is not the session's decision
+        return "to_office"  # the sub-district's ruling is not the session's decision
     return motion.state if motion.state == "to_residents" else None
 
 
 def typed_text(motion: Motion) -> str:
-    """The Chinese text of a motion, as it was hashed."""
+    """Return a motion's Chinese text, from which its hash is computed."""
     return format_message(motion.text, json.loads(motion.text_facts), "zh")
 
 
 def load_session_state(session: CouncilSession) -> SessionState:
-    """Read the hall of a session: members, attendance, items, recusals, motions, votes."""
+    """Load a session's members, attendance, agenda items, recusals, motions and votes."""
     items = db.session.scalars(*_items(session.id)).all()
     motions = db.session.scalars(*_motions(session.id)).all()
     members = member_queries.members_of(session)
@@ -287,7 +298,7 @@ def load_session_state(session: CouncilSession) -> SessionState:
 
 
 def as_called(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
-    """The same in the act that calls it with this agenda: nobody has come, moved or voted yet."""
+    """Build the `SessionState` of a session just convened with `items`, with no attendance, motions or votes yet."""
     members = member_queries.members_of(session)
     names = {m.person_id: m.name for m in members}
     return SessionState(session, members, [], items, _recusals(session.id, names), [], {})
@@ -324,7 +335,9 @@ def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
 def _votes(
     session_id: int, names: Mapping[int, str]
 ) -> tuple[dict[int, list[Vote]], dict[int, set[int]], dict[int, dict[int, int]], set[int], list[Spoke]]:
-    """Votes by name, marks of secret votes, names called without an answer, apologies, speeches: one statement."""
+    """Load a session's named votes, secret vote register, unanswered roll calls, apologies and speeches in one
+    query.
+    """
     votes: dict[int, list[Vote]] = defaultdict(list)
     marks: dict[int, set[int]] = defaultdict(set)
     passes: dict[int, dict[int, int]] = defaultdict(dict)
@@ -366,7 +379,7 @@ def _apologies(session_id: int) -> Select[Any]:
 
 
 def _speeches(session_id: int) -> Select[Any]:
-    """On the item that is open: those held, and the one that is."""
+    """Build the union branch for the current and finished speeches on the session's open item."""
     return (
         select(literal("speech"), Speech.number, Speech.person_id, Person.public_name)
         .add_columns(Speech.said, literal(0), Speech.number)

@@ -1,4 +1,4 @@
-"""The council's members, its sessions with attendance, recusals, motions and votes."""
+"""Tables for sessions, agenda items, attendance and quorum checks. Also imports the council's other models."""
 
 from datetime import datetime
 from fractions import Fraction
@@ -54,7 +54,7 @@ __all__ = [
 
 
 class CouncilSession(IsSubject, HasState, Base):
-    """A convened meeting (会议). Its code is ``FT-LH-2026-S03``, its address ``/sessions/<code>``."""
+    """A council session (会议), with a code such as ``FT-LH-2026-S03`` and the URL ``/sessions/<code>``."""
 
     __tablename__ = "council_session"
     __table_args__ = (
@@ -67,58 +67,58 @@ class CouncilSession(IsSubject, HasState, Base):
 
     kind: Mapped[str]
     form: Mapped[str] = mapped_column(default="council")
-    """``council``, or ``committee``: the standing committee meets, its members are the base."""
+    """``council`` for the full council, or ``committee`` for the standing committee."""
     committee_id: Mapped[int | None] = mapped_column(ForeignKey("committee.id"))
-    """The standing committee whose members are the base."""
+    """For a committee session, the committee whose members form the quorum base."""
     starts_at: Mapped[datetime]
     venue: Mapped[str]
     online: Mapped[str]
-    """How to take part online or by phone; empty: only in person."""
+    """Instructions for attending online or by phone; empty if attendance is in person only."""
     quorum: Mapped[int]
-    """The pack's share in basis points (6667 is ⅔), copied when convened."""
+    """Quorum in basis points (6667 means ⅔), copied from the cycle rules when convened."""
     majority: Mapped[int]
     minutes_days: Mapped[int]
     recall_minutes: Mapped[int] = mapped_column(default=15)
-    """How long those who left are waited for when the quorum is lost (docs/decisions/quorum-lost.md)."""
+    """Minutes to wait for a lost quorum to return before the session is adjourned."""
     speech_seconds: Mapped[int] = mapped_column(default=180)
     observers: Mapped[int]
-    """Seats for residents who come to listen (旁听), the pack's number."""
+    """Number of observer (旁听) seats, copied from the cycle rules."""
     convened_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     convened_at: Mapped[datetime]
     chair_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who opened it."""
+    """The moderator who opened the session."""
     opened_at: Mapped[datetime | None]
     quorum_lost_at: Mapped[datetime | None]
-    """Since when it is open without its quorum."""
+    """When the open session lost its quorum; None while it has one."""
     ended_at: Mapped[datetime | None]
     without_quorum: Mapped[bool]
-    """It was adjourned for want of a quorum before it had decided anything."""
+    """Whether the session was adjourned for lack of quorum before deciding anything."""
     cancelled_reason: Mapped[str] = mapped_column()
 
     @property
     def third(self) -> bool:
-        """Called by the sub-district after two without quorum."""
+        """Whether the sub-district convened this session after two without quorum."""
         return self.kind == "third"
 
     @property
     def quorum_share(self) -> Fraction:
-        """The share of the base that must be present."""
+        """The fraction of the quorum base that must be present."""
         return rules.share(self.quorum)
 
     @property
     def majority_share(self) -> Fraction:
-        """The share of those present and entitled that yes must exceed."""
+        """The fraction of eligible members present that the yes votes must exceed."""
         return rules.share(self.majority)
 
     @declared_attr
     def cancelled_reason_told(cls) -> Mapped[str]:
-        """For its page: not once it is withheld from the log."""
+        """The cancellation reason for display, masked if it has been redacted from the public log."""
         why = telling.redact_column(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
         return column_property(why, deferred=True)
 
 
 class AgendaItem(HasState, Base):
-    """One item of the agenda (议题) as it was called: title and text frozen with the papers."""
+    """An agenda item (议题). Its title and motion text are fixed when the papers are circulated."""
 
     __tablename__ = "agenda_item"
     __table_args__ = (UniqueConstraint("session_id", "number"),)
@@ -132,18 +132,18 @@ class AgendaItem(HasState, Base):
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True)
     subject_code: Mapped[str]
     url: Mapped[str]
-    """Where the papers are; addresses never change."""
+    """Permanent URL of the item's subject and papers."""
     title: Mapped[str]
     title_facts: Mapped[str]
     text: Mapped[str]
     text_facts: Mapped[str]
     text_zh: Mapped[str]
     paper_hash: Mapped[bytes | None]
-    """The hash of the subject's own text, where it has one: what was sent to the members."""
+    """Hash of the subject's text as circulated to members, if it has a text."""
 
 
 class Attendance(Base):
-    """A member's presence (到会), by channel; who comes back has a second row."""
+    """One period of a member's attendance (到会). A member who leaves and returns gets a second row."""
 
     __tablename__ = "attendance"
     __table_args__ = (
@@ -169,7 +169,9 @@ class Attendance(Base):
 
 
 class QuorumCheck(Base):
-    """One head count (法定人数): at opening, at each vote's call and declaration, at the end."""
+    """A head count for the quorum (法定人数), taken at opening, at each vote's call and declaration, and at
+    closing.
+    """
 
     __tablename__ = "quorum_check"
     __table_args__ = (

@@ -1,4 +1,4 @@
-"""Reading the council: members in office, sessions, what waits for it."""
+"""Queries on council members, sessions, agendas and minutes."""
 
 from __future__ import annotations
 
@@ -48,28 +48,28 @@ LIVE = ("convened", "checking_in", "open")
 
 
 class Member(NamedTuple):
-    """A member in office: the role's term, and what the seat's row says."""
+    """A council member in office, with their term and seat."""
 
     person_id: int
     token: str
     name: str
-    """With the seat, where another member has the same."""
+    """Public name, with the seat appended if another member has the same name."""
     from_on: date
     until_on: date | None
     seat: str
-    """What the seat speaks for; empty for a role given without a seat."""
+    """Name of the seat's constituency; empty if the member has no seat."""
     chosen: str
     number: int
-    """The seat's; 0 without one."""
+    """Seat number; 0 if the member has no seat."""
 
 
 def chairs(by: Actor, session: CouncilSession) -> bool:
-    """Whether this is a moderator of the place."""
+    """Return whether `by` is a moderator of the session's community and so may chair it."""
     return by.holds(frozenset({"moderator"}), session.path)
 
 
 def members(place_id: int, on: date) -> list[Member]:
-    """The council's members in office on a day, by seat: whoever holds the role, once each."""
+    """Return a community's council members in office on a date, in seat order, with identical names disambiguated."""
     once: dict[int, Member] = {}
     for row in db.session.execute(*statements.members(place_id, on)):
         once.setdefault(row[0], Member(*row))
@@ -80,23 +80,26 @@ def members(place_id: int, on: date) -> list[Member]:
 
 
 def day_of(session: CouncilSession) -> date:
-    """The local day whose members make the session's base."""
+    """Return the session's local date, which determines who counts as a member."""
     return session.starts_at.astimezone(ZONE).date()
 
 
 def session(code: str) -> CouncilSession:
-    """The session of that code; refused (404) when there is none."""
+    """Return the session with this code. Raises `Refused` (404) if there is none."""
     return session_and_place(code)[0]
 
 
 def session_and_place(code: str) -> tuple[CouncilSession, Place]:
-    """The session with its community, in one statement."""
+    """Return the session with this code and its community. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*statements.session_and_place(code)).first(), NO_SESSION)
     return row[0], row[1]
 
 
 def sessions(place_id: int, before: int, limit: int) -> Sequence[CouncilSession]:
-    """A community's sessions, newest first, before an id (0: from the newest)."""
+    """Return up to `limit` of a community's sessions, newest first.
+
+    `before` is a cursor id, or 0 for the first page.
+    """
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id)
     if before:
@@ -105,7 +108,7 @@ def sessions(place_id: int, before: int, limit: int) -> Sequence[CouncilSession]
 
 
 def next_number(code: str, year: int) -> int:
-    """The number of a community's next session in a year, from 1."""
+    """Return the sequence number, from 1, for the next session in a year of the community with this code."""
     query = select(func.count()).where(
         SubjectRow.kind == "session", SubjectRow.code.startswith(f"{code}-{year}-S", autoescape=True)
     )
@@ -113,7 +116,7 @@ def next_number(code: str, year: int) -> int:
 
 
 def without_quorum(place_id: int, form: str = "council") -> list[bool]:
-    """Of the two newest sessions of a form that were to be held: whether each was without quorum, newest first."""
+    """Return whether each of the last two ended, uncancelled sessions of `form` lacked a quorum, newest first."""
     query = (
         select(CouncilSession.without_quorum)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
@@ -127,9 +130,9 @@ def without_quorum(place_id: int, form: str = "council") -> list[bool]:
 
 
 def on_live_agendas(place_id: int, now: datetime | None = None) -> set[tuple[str, int | None]]:
-    """(purpose, subject) of every item that a session still to be held has on its agenda.
+    """Return (purpose, subject id) for each undecided item on an upcoming or running session's agenda.
 
-    With `now`, also of those on which the sub-district still has time to decide.
+    With `now`, also includes items referred to the sub-district whose deadline has not passed.
     """
     return set(live_items(place_id, now))
 
@@ -137,7 +140,10 @@ def on_live_agendas(place_id: int, now: datetime | None = None) -> set[tuple[str
 def live_items(
     place_id: int, now: datetime | None = None
 ) -> dict[tuple[str, int | None], tuple[str, datetime]]:
-    """The same, each with that session's code and when it begins."""
+    """Map (purpose, subject id) of each undecided item on a live agenda to its session's (code, start time).
+
+    With `now`, also includes items referred to the sub-district whose deadline has not passed.
+    """
     query = (
         select(AgendaItem.purpose, AgendaItem.subject_id, SubjectRow.code, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)
@@ -152,13 +158,13 @@ def live_items(
 
 
 def item(session_id: int, number: int) -> AgendaItem:
-    """An item of a session; refused (404) when there is none."""
+    """Return a session's agenda item with this number. Raises `Refused` (404) if there is none."""
     query = select(AgendaItem).where(AgendaItem.session_id == session_id, AgendaItem.number == number)
     return require_found(db.session.scalar(query), NO_ITEM)
 
 
 def motion(session_id: int, number: int) -> Motion:
-    """A motion of a session; refused (404) when there is none."""
+    """Return a session's motion with this number. Raises `Refused` (404) if there is none."""
     row: Motion | None = db.session.scalar(*_motion(session_id, number))
     return require_found(row, NO_ITEM)
 
@@ -169,7 +175,7 @@ def _motion(session_id: int, number: int) -> Select[Motion]:
 
 
 def named(tokens: Collection[str]) -> dict[str, tuple[int, str]]:
-    """The same, each with the name that the page shows beside the token."""
+    """Map each known person token to (person id, public name)."""
     rows = db.session.execute(
         select(Person.token, Person.id, Person.public_name).where(Person.token.in_(tokens))
     )
@@ -177,35 +183,35 @@ def named(tokens: Collection[str]) -> dict[str, tuple[int, str]]:
 
 
 def person_id(token: str) -> int | None:
-    """The person behind a token of the page's own choices."""
+    """Return the id of the person with this token, or None."""
     return db.session.scalar(select(Person.id).where(Person.token == token))
 
 
 def attendance(session_id: int) -> Sequence[Attendance]:
-    """Who came and left, in order."""
+    """Return a session's attendance rows in order of arrival."""
     return db.session.scalars(*statements.attendance(session_id)).all()
 
 
 def checks(session_id: int) -> Sequence[QuorumCheck]:
-    """Every head count of a session, in order."""
+    """Return a session's quorum checks in order."""
     query = select(QuorumCheck).where(QuorumCheck.session_id == session_id)
     return db.session.scalars(query.order_by(QuorumCheck.id)).all()
 
 
 def minutes(session_id: int) -> Minutes | None:
-    """A session's minutes, once drafted."""
+    """Return a session's minutes, or None if they have not been drafted."""
     return db.session.get(Minutes, session_id)
 
 
 class Correction(NamedTuple):
-    """A suggestion with who made it."""
+    """A proposed correction to the minutes, with its proposer's name."""
 
     row: Suggestion
     name: str
 
 
 def suggestions(session_id: int) -> list[Correction]:
-    """Every correction asked for, in order."""
+    """Return all corrections proposed for a session's minutes, in order."""
     rows = db.session.execute(*_select_suggestions(session_id))
     return [Correction(row, row.by_name or name) for row, name in rows]
 
@@ -217,7 +223,7 @@ def _select_suggestions(session_id: int) -> Select[Suggestion, str]:
 
 
 class SignLine(NamedTuple):
-    """Who is to sign, and when they did (the hash they signed)."""
+    """A signer of the minutes, with the time and text hash of their latest signature, if any."""
 
     person_id: int
     name: str
@@ -228,12 +234,15 @@ class SignLine(NamedTuple):
 
 
 def sign_lines(session_id: int) -> list[SignLine]:
-    """Every signer of every round, with their newest signature: one statement."""
+    """Return the signers of a session's minutes in all rounds, each with their latest signature."""
     return [SignLine(*row) for row in db.session.execute(*statements.sign_lines(session_id))]
 
 
 def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[int | None, list[Motion]]:
-    """The same by subject, of those that have any; of one purpose, or of all."""
+    """Return the decided motions on each subject, newest first, optionally for one `purpose`.
+
+    The dict is keyed by subject id and omits subjects that have none.
+    """
     query = select(AgendaItem.subject_id, Motion).join(Motion, AgendaItem.id == Motion.item_id)
     query = query.where(
         AgendaItem.subject_id.in_(subject_ids),
@@ -249,12 +258,12 @@ def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[in
 
 
 def name(person_id: int | None) -> str:
-    """The public name of a person."""
+    """Return a person's public name, or an empty string if `person_id` is None."""
     return people.names([person_id])[person_id] if person_id is not None else ""
 
 
 def holding(place_id: int, person_id: int, on: date) -> RoleHolding | None:
-    """The role that makes a person a member on a day."""
+    """Return the person's council member role holding in force in a community on a date, or None."""
     query = select(RoleHolding).where(
         RoleHolding.role == "council_member",
         RoleHolding.place_id == place_id,
@@ -265,18 +274,18 @@ def holding(place_id: int, person_id: int, on: date) -> RoleHolding | None:
 
 
 def live_since(before: datetime) -> Sequence[CouncilSession]:
-    """Sessions whose time (or whose opening) lies before an instant and that have not ended."""
+    """Return the unfinished sessions that opened (or, if never opened, were due to start) at or before `before`."""
     since = func.coalesce(CouncilSession.opened_at, CouncilSession.starts_at)
     query = select(CouncilSession).where(CouncilSession.state.in_(LIVE), since <= before)
     return db.session.scalars(query.order_by(CouncilSession.id)).all()
 
 
 def minutes_due(now: datetime) -> Sequence[Minutes]:
-    """Minutes not standing whose deadline has passed."""
+    """Return the minutes that are not yet final and whose signing deadline has passed."""
     query = select(Minutes).where(Minutes.stood_at.is_(None), Minutes.due_at <= now)
     return db.session.scalars(query.order_by(Minutes.due_at)).all()
 
 
 def lot(lot_id: int | None) -> Lot | None:
-    """The lot of a session's signers, if one is named."""
+    """Return the random draw with this id, or None if there is none or `lot_id` is None."""
     return db.session.get(Lot, lot_id) if lot_id is not None else None

@@ -1,4 +1,4 @@
-"""Who requires a session, and which requirements are still to be met."""
+"""Queries on petitions to convene a session (`Requirement`)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,9 @@ from micro_projects.extensions import db
 
 
 def requirements(place_id: int) -> list[tuple[Requirement, int]]:
-    """Of members and of residents, the newest requirement that is open or must be met, with its signatures."""
+    """Return the latest open or successful, unmet petition of members and of residents, each with its signature
+    count.
+    """
     newest: dict[str, tuple[Requirement, int]] = {}
     for row in db.session.execute(*_select_requirements(place_id)):
         newest.setdefault(row[0].by, (row[0], row[1]))
@@ -40,18 +42,18 @@ def _select_requirements(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def requirement(place_id: int, by: str = "members") -> tuple[Requirement, int] | None:
-    """The one of `requirements` that members, or residents, ask for."""
+    """Return the current petition of the group `by` with its signature count, or None."""
     return next((line for line in requirements(place_id) if line[0].by == by), None)
 
 
 def unmet(place_id: int) -> Sequence[Requirement]:
-    """Requirements enough have signed that no session answers yet."""
+    """Return a community's successful petitions for which a session still has to be convened."""
     query = select(Requirement).where(Requirement.place_id == place_id, is_unmet())
     return db.session.scalars(query.order_by(Requirement.id)).all()
 
 
 def is_unmet() -> ColumnElement[bool]:
-    """The same as a condition: a session that did not take place answers none."""
+    """Build the SQL condition that a petition succeeded but has no session, or only a cancelled or adjourned one."""
     not_held = select(CouncilSession.id).where(
         CouncilSession.id == Requirement.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
     )
@@ -59,12 +61,12 @@ def is_unmet() -> ColumnElement[bool]:
 
 
 def has_signed(requirement_id: int, person_id: int) -> bool:
-    """Whether somebody signed a requirement."""
+    """Return whether the person has signed the petition."""
     return db.session.get(RequirementSignature, (requirement_id, person_id)) is not None
 
 
 def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]:
-    """Which of the requirements somebody signed."""
+    """Return the ids of those petitions among `requirement_ids` that the person has signed."""
     query = select(RequirementSignature.requirement_id).where(
         RequirementSignature.person_id == person_id,
         RequirementSignature.requirement_id.in_(requirement_ids),
@@ -73,13 +75,13 @@ def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]
 
 
 def signatures(requirement_id: int) -> int:
-    """How many signed a requirement."""
+    """Count a petition's signatures."""
     query = select(func.count()).where(RequirementSignature.requirement_id == requirement_id)
     return db.session.scalar(query) or 0
 
 
 def requirements_overdue(now: datetime) -> Sequence[Requirement]:
-    """Requirements reached, not met by their deadline, and not yet disclosed as overdue."""
+    """Return the successful petitions that are past their deadline, unmet and not yet published as overdue."""
     query = select(Requirement).where(
         Requirement.state == inline_literal("reached"),
         Requirement.due_at <= now,
@@ -89,7 +91,7 @@ def requirements_overdue(now: datetime) -> Sequence[Requirement]:
 
 
 def requirements_open(before: datetime) -> Sequence[Requirement]:
-    """Requirements still collecting signatures that were started before an instant."""
+    """Return the petitions started at or before `before` that are still collecting signatures."""
     query = select(Requirement).where(
         Requirement.state == inline_literal("open"), Requirement.started_at <= before
     )

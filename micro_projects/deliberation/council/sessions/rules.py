@@ -1,4 +1,4 @@
-"""Sessions of the residents' council: transition tables, quorum, majority. Pure (procedure: Sessions)."""
+"""Pure rules for council sessions: state machines, quorum and majority."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ SESSION = Machine(
         step("open", "close", "closed", "moderator", "sessions"),
         step("open", "adjourn", "adjourned", f"moderator {CLOCK}", "sessions"),
         step("closed", "draft", "minutes_drafted", "moderator", "sessions"),
-        # what was decided before a session lost its quorum stands, and has minutes
+        # Decisions made before the quorum was lost remain valid, so they need minutes.
         step("adjourned", "draft", "minutes_drafted", f"moderator {CLOCK}", "sessions"),
         step("minutes_drafted", "sign", "stood", "moderator council_member", "sessions"),
         step("minutes_drafted", "stand", "stood", CLOCK, "sessions"),
@@ -39,12 +39,12 @@ ITEM = Machine(
     finals=("decided", "put_off"),
 )
 _LAPSING = f"council_member moderator {CLOCK}"
-"""A member: who withdraws a motion takes its amendments along."""
+"""Roles that can make a motion lapse; a member does so by withdrawing the motion it amends."""
 MOTION = Machine(
     "motion",
     (
         step("moved", "second", "seconded", "council_member moderator", "sessions"),
-        # the program's own motion, an amended text and the parts of a divided one need no seconder
+        # System-generated motions, amended texts and parts of a divided motion need no seconder.
         step("moved", "put", "seconded", "council_member moderator", "P8"),
         step("moved", "withdraw", "withdrawn", "council_member moderator", "sessions"),
         step("moved", "fall", "fallen", "moderator", "sessions"),
@@ -58,7 +58,7 @@ MOTION = Machine(
         step("voting", "lose", "lost", "moderator", "P8"),
         step("moved", "lapse", "lapsed", _LAPSING, "sessions"),
         step("seconded", "lapse", "lapsed", _LAPSING, "sessions"),
-        # a secret vote that too few have cast, or whose key is gone, is called anew, perhaps in another form
+        # A secret vote with too few ballots or a lost key can be called again, in any form.
         step("voting", "call_off", "seconded", "moderator", "sessions"),
         step("voting", "lapse", "lapsed", _LAPSING, "sessions"),
         step("to_office", "grant", "granted", "officer district", "sessions"),
@@ -125,7 +125,7 @@ CHOSEN = {
     "organisation": N_("辖区单位推荐"),
     "lot": N_("公开抽签"),
 }
-"""How a member came to the seat."""
+"""Ways in which a member can be chosen, with labels."""
 MOTION_KINDS = {
     "main": N_("主动议"),
     "amendment": N_("修正案"),
@@ -135,32 +135,32 @@ MOTION_KINDS = {
     "recuse": N_("回避动议"),
 }
 FREE = "free"
-"""The purpose of motions members move themselves; the only ones whose text may be amended."""
+"""The purpose of members' own topics, the only ones whose motions can be amended."""
 PROCEDURAL = {"proposal.advance": ("defer", "refer", "table"), FREE: ("table",)}
-"""What else than yes or no the council may decide, by separate motions voted first (P8)."""
+"""Procedural motions allowed for each purpose. They are voted on before the main motion (P8)."""
 REVIEWS = {
     "proposal.ratify": ("proposal.urge", "grant"),
     "proposal.readmit": ("proposal.screen_out", "deny"),
     "proposal.ask_district": ("proposal.refuse", "deny"),
 }
-"""Purposes that review an officer's decision → its act, and the sub-district's choice that would confirm it."""
+"""Purposes that review an officer's decision, mapped to (its audit action, the choice that would confirm it)."""
 TO_RESIDENTS = frozenset({"proposal.advance"})
-"""Purposes that go on without a vote when too few are left to decide; all others go to the sub-district."""
+"""Purposes that advance without a vote when too few members may decide. All others go to the sub-district."""
 OVERTAKEN = "overtaken"
-"""The `reason` of a motion that lapsed because what it was about changed, or ended, during its item."""
+"""The `reason` of a motion that lapsed because its subject changed or ended while its item was open."""
 REPLACED = "replaced"
 """The `reason` of a motion that lapsed because the committee was replaced while it voted."""
 
 SMALLEST_BASE = 5
 FORGOTTEN = timedelta(hours=24)
 COLLECTING = timedelta(days=30)
-"""How long signatures are collected for a requirement."""
+"""How long a petition to convene a session may collect signatures."""
 OFFICE_WORKING_DAYS = 10
 SIGNERS = 2
 
 
 class Count(NamedTuple):
-    """A head count: unrecused members present, the base, and how many the quorum needs."""
+    """A head count: non-recused members present, non-recused members in office (`base`), and the quorum (`needed`)."""
 
     present: int
     base: int
@@ -168,45 +168,45 @@ class Count(NamedTuple):
 
     @property
     def met(self) -> bool:
-        """Whether the quorum is there."""
+        """Whether the quorum is met."""
         return self.base > 0 and self.present >= self.needed
 
 
 def head_count(present: int, base: int, share: Fraction, *, third: bool) -> Count:
-    """⌈share · base⌉ of the base; a third session needs more than half of it."""
+    """Return the head count with its quorum: `share` of `base` rounded up, or more than half for a third session."""
     return Count(present, base, base // 2 + 1 if third else ceil(share * base))
 
 
 def share(basis_points: int) -> Fraction:
-    """A pack's share: ⅔ is written 6667 and meant exactly."""
+    """Convert basis points from the cycle rules to a fraction, treating 6667 as exactly ⅔."""
     return Fraction(2, 3) if basis_points == 6667 else Fraction(basis_points, 10_000)
 
 
 def yes_needed(entitled: int, majority: Fraction) -> int:
-    """The fewest yes votes that are more than `majority` of those present and entitled; a tie is lost."""
+    """Return the fewest yes votes that exceed the fraction `majority` of `entitled` members present; a tie loses."""
     return int(entitled * majority) + 1
 
 
 def carried(yes: int, entitled: int, majority: Fraction) -> bool:
-    """Whether `yes` is more than `majority` of those present and entitled; abstentions count among them."""
+    """Return whether `yes` exceeds the fraction `majority` of `entitled` members present, abstainers included."""
     return yes >= yes_needed(entitled, majority)
 
 
 def called_in_time(now: datetime, starts_at: datetime, days: int) -> bool:
-    """Whether at least `days` whole days (of 24 hours) lie between the call and the session."""
+    """Return whether a session gets at least `days` full 24-hour days of notice."""
     return starts_at - now >= timedelta(days=days)
 
 
 def may_call_third(newest_first: list[bool]) -> bool:
-    """Whether the two newest sessions were without quorum."""
+    """Return whether the two latest sessions both lacked a quorum, given one such flag per session."""
     return len(newest_first) >= 2 and all(newest_first[:2])
 
 
 NO_RECUSAL = frozenset({"result.adopt", "result.void"})
-"""Purposes nobody is recused from (P12)."""
+"""Purposes for which no member is recused (P12)."""
 CHECK_IN_EARLY = timedelta(hours=2)
 
 
 def may_check_in(now: datetime, starts_at: datetime) -> bool:
-    """From two hours before the session."""
+    """Return whether check-in may start, which is from two hours before the session."""
     return now >= starts_at - CHECK_IN_EARLY

@@ -1,4 +1,4 @@
-"""What `queries` asks on nearly every page of a session, built once."""
+"""Cached SQL statements that `queries` runs on nearly every session page."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.deliberation.council.sessions.models import Attendance, Coun
 
 @built_once
 def members(place_id: int, on: date) -> Select[*tuple[Any, ...]]:
-    """Whoever holds the role on a day, by seat."""
+    """Build the query for a community's council members on a date, in seat order."""
     return (
         select(
             Person.id,
@@ -42,7 +42,7 @@ def members(place_id: int, on: date) -> Select[*tuple[Any, ...]]:
 
 @built_once
 def session_and_place(code: str) -> Select[CouncilSession, Place]:
-    """The session of a code, with its community."""
+    """Build the query for the session with this code and its community."""
     return (
         select(CouncilSession, Place)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
@@ -54,13 +54,13 @@ def session_and_place(code: str) -> Select[CouncilSession, Place]:
 
 @built_once
 def attendance(session_id: int) -> Select[Attendance]:
-    """Who came and left, in order."""
+    """Build the query for a session's attendance rows in order of arrival."""
     return select(Attendance).where(Attendance.session_id == session_id).order_by(Attendance.id)
 
 
 @built_once
 def sign_lines(session_id: int) -> Select[*tuple[Any, ...]]:
-    """Every signer of every round, with their newest signature."""
+    """Build the query for the signers of a session's minutes in all rounds, each with their latest signature."""
     newest = (
         select(Signature.person_id, func.max(Signature.id).label("id"))
         .where(Signature.session_id == session_id)

@@ -1,4 +1,4 @@
-"""Sentences as they are kept in a row, and shown again in the reader's language."""
+"""Serialise translatable messages for storage, and render stored ones in the reader's language."""
 
 from __future__ import annotations
 
@@ -17,22 +17,22 @@ from micro_projects.web.i18n.messages import Sentence, format_message
 
 
 def facts_of(sentence: Sentence) -> str:
-    """What fills a sentence, as canonical JSON."""
+    """Serialise a message's arguments as canonical JSON."""
     return canonical.dump(sentence.kept()).decode()
 
 
 def format_stored_message(msgid: str, facts: str) -> str:
-    """A kept sentence in the reader's language."""
+    """Render a stored message id with its JSON arguments in the request's language."""
     return format_message(_(msgid), json.loads(facts), language())
 
 
 def chinese(paragraph: Iterable[dict[str, Any]]) -> str:
-    """The binding text of a paragraph of kept sentences."""
+    """Render a stored paragraph in Chinese, the binding language."""
     return "".join(format_message(part["msgid"], _quotes(part["facts"], "zh"), "zh") for part in paragraph)
 
 
 def _quotes(facts: dict[str, Any], lang: str) -> dict[str, Any]:
-    """Facts with the sentences quoted in them filled, without the stop at their end."""
+    """Return message arguments with any nested messages rendered in `lang`, without their final punctuation."""
     return {name: _quote(value, lang) for name, value in facts.items()}
 
 
@@ -46,29 +46,29 @@ def _quote(value: Any, lang: str) -> Any:
 
 
 def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
-    """A paragraph of kept sentences in the reader's language."""
+    """Render a stored paragraph in the request's language."""
     lang = language()
     parts = [(part["msgid"], _quotes(part["facts"], lang)) for part in paragraph]
     return ("" if lang == "zh" else " ").join(format_message(_(msgid), facts, lang) for msgid, facts in parts)
 
 
 def paragraphs_shown(minutes: Minutes) -> list[str]:
-    """Those of minutes; nothing of them once their text is withheld from the log."""
+    """Render the minutes' paragraphs in the request's language, or a placeholder if redacted from the public log."""
     return [WITHHELD] if minutes.is_withheld else [*map(paragraph_shown, json.loads(minutes.paragraphs))]
 
 
 def kept(*sentences: Sentence) -> list[dict[str, Any]]:
-    """Sentences as a paragraph's JSON."""
+    """Serialise messages as a JSON-ready paragraph."""
     return [{"msgid": s.msgid, "facts": s.kept()} for s in sentences]
 
 
 def sentence_shown(sentence: Sentence) -> str:
-    """A sentence not kept yet, in the reader's language."""
+    """Render a `Sentence` in the request's language, exactly as it would appear once stored."""
     return format_stored_message(sentence.msgid, facts_of(sentence))
 
 
 def standing(minutes: Minutes, drafted: bool) -> str:
-    """How far minutes are: on their page and on paper the same words."""
+    """Return the translated status line of the minutes, used on both the web page and the PDF."""
     if drafted:
         until = last_minute(minutes.due_at)
         return str(_("这是系统按会议记录起草的纪要，正在核对、签署，期限到%(until)s。", until=until))
@@ -82,11 +82,11 @@ def standing(minutes: Minutes, drafted: bool) -> str:
 
 
 def without_chair(minutes: Minutes) -> bool:
-    """Whether they stand with a reservation before the second deadline: their chair had left office."""
+    """Return whether the minutes became final with a reservation because their chair had left office."""
     early = minutes.round == 1 or (minutes.stood_at is not None and minutes.stood_at < minutes.due_at)
     return minutes.reservation and early
 
 
 def is_late(minutes: Minutes, drafted: bool) -> bool:
-    """Whether they were not signed in time."""
+    """Return whether the minutes missed their first deadline and are still unsigned or carry a reservation."""
     return minutes.round > 1 and (minutes.reservation or drafted)

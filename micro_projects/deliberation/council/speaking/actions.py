@@ -1,4 +1,4 @@
-"""Asking for the floor, giving it in order, ending, withdrawing (procedure: Sessions, speaking order)."""
+"""Commands to request the floor, give it, end a speech and rule on points of order."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ from micro_projects.web.access import permit
 
 @in_session
 def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: datetime) -> Speech:
-    """A member here asks for the floor, by themselves, or by a raised hand that the moderator records."""
+    """Create and return a member's request to speak on the open item; `kind` is a speech or a point of order.
+
+    The chair may record it for them. Raises `Refused` if they are absent, recused or already waiting.
+    """
     permit(by, "speech.ask", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     require(kind in speaking_rules.KINDS, refusals.WRONG_CHOICE)
@@ -73,9 +76,9 @@ def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: date
 
 @in_session
 def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: datetime) -> None:
-    """The chair gives the word to the first in order, or to another with a reason, which is public.
+    """Give the floor to a waiting request. Going out of order requires a `reason`, which is public.
 
-    A point of order need not wait for a speech to end: the speaker's time is stopped, and goes on after it.
+    A point of order may interrupt a speech, whose timer pauses until it is over.
     """
     permit(by, "speech.give", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
@@ -101,7 +104,10 @@ def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: d
 
 @in_session
 def end(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
-    """Whoever speaks has finished, says they or the chair. Whoever raised a point of order takes it back."""
+    """End a speech in progress, as the speaker or the chair.
+
+    Only the member who raised a point of order can end it this way; the chair must use `rule_on`.
+    """
     permit(by, "speech.end", session.place_id, session.path)
     require(by.id == speech.person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)
@@ -111,7 +117,7 @@ def end(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> No
 
 @in_session
 def write_down(by: Actor, session: CouncilSession, speech: Speech, said: str, now: datetime) -> None:
-    """The chair notes for the minutes what is said, or was, until the session is closed."""
+    """Store the chair's summary of a speech for the minutes. Allowed while the session is open."""
     permit(by, "speech.write_down", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     require(speech.kind == "speech" and speech.given_at is not None, live_refusals.NO_SPEECH)
@@ -125,7 +131,9 @@ def write_down(by: Actor, session: CouncilSession, speech: Speech, said: str, no
 def rule_on(
     by: Actor, session: CouncilSession, speech: Speech, ruling: str, reason: str, now: datetime
 ) -> None:
-    """The chair rules on the point of order that was heard, with a short reason, both public; the speech goes on."""
+    """Record the chair's public ruling and reason on a point of order, ending it and resuming any interrupted
+    speech.
+    """
     permit(by, "speech.rule", session.place_id, session.path)
     require(speech.kind == "point_of_order", live_refusals.NO_SPEECH)
     require(speech.given_at is not None and speech.ended_at is None, live_refusals.SPEECH_OVER)
@@ -138,7 +146,7 @@ def rule_on(
 
 @in_session
 def withdraw(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
-    """Whoever asked does not want to speak any more."""
+    """Withdraw a request to speak that has not been granted yet, as its member or the chair."""
     permit(by, "speech.withdraw", session.place_id, session.path)
     require(by.id == speech.person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
     require(speech.given_at is None and speech.withdrawn_at is None, live_refusals.SPEECH_OVER)

@@ -16,9 +16,10 @@ from micro_projects.kernel.actor import Actor
 
 
 def lapse(by: Actor, hall: SessionState, floor: Floor, now: datetime) -> bool:
-    """After any act: who left, stands aside, or whose item is over has the floor no more, nor waits for it.
+    """End speeches and withdraw requests that are no longer valid; return whether anything changed.
 
-    While a roll is called nobody makes a speech; those who wait go on waiting.
+    That applies when the member has left or is recused, or the item is over. A vote in progress also ends the
+    current speech but leaves the queue intact.
     """
     item = hall.current
     may = {m.person_id for m in hall.entitled(item)} if item is not None else set()
@@ -63,7 +64,9 @@ def end_speech(by: Actor, session: CouncilSession, speech: Speech, now: datetime
 
 
 def resume_speech(speech: Speech, now: datetime) -> None:
-    """What a point of order took is not the speaker's time."""
+    """Unpause a speech, if paused, adding the interruption to `paused_seconds` so that it is not counted as
+    speaking time.
+    """
     if speech.paused_at is not None:
         speech.paused_seconds += speaking_rules.seconds(speech.paused_at, now)
         speech.paused_at = None

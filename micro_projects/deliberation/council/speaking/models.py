@@ -1,4 +1,4 @@
-"""Who asks to speak at a session, who has the floor, who had it (发言): one row for each time somebody asks."""
+"""The table of requests to speak and speeches (发言), with one row per request."""
 
 from datetime import datetime
 
@@ -13,10 +13,10 @@ _OPEN = "ended_at IS NULL AND withdrawn_at IS NULL"
 
 
 class Speech(Base):
-    """Asked → given → ended, or withdrawn before it was given; what is open when its item ends, ends with it.
+    """A request to speak, which is either granted and ended, or withdrawn. It cannot outlast its agenda item.
 
-    A point of order interrupts the speech that is held: that waits, its clock stopped, and goes on afterwards. A point
-    of order ends with the chair's ruling; one that was taken back, or ended with its item, has none.
+    A point of order pauses the current speech and its timer. It normally ends with the chair's ruling, but has none
+    if it was withdrawn or its item ended.
     """
 
     __tablename__ = "speech"
@@ -62,33 +62,33 @@ class Speech(Base):
     session_id: Mapped[int] = mapped_column(ForeignKey("council_session.id"))
     item_id: Mapped[int] = mapped_column(ForeignKey("agenda_item.id"), index=True)
     number: Mapped[int]
-    """Within the session, from 1: part of its address."""
+    """Sequence number within the session, from 1; used in URLs."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     kind: Mapped[str]
-    """``speech``, or ``point_of_order``: about the procedure, heard before everything else."""
+    """``speech``, or ``point_of_order``, which concerns procedure and takes precedence."""
     asked_at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The member, or the moderator who saw a raised hand."""
+    """The member, or the moderator who recorded a raised hand."""
     given_at: Mapped[datetime | None]
     ended_at: Mapped[datetime | None]
     withdrawn_at: Mapped[datetime | None]
     seconds: Mapped[int | None]
     out_of_order_reason: Mapped[str]
-    """Why the chair gave the word to this person although another was first; empty when in order. Public."""
+    """The chair's public reason for granting the floor out of order; otherwise empty."""
     said: Mapped[str] = mapped_column(default="", server_default="")
-    """What was said, as the chair wrote it down for the minutes; empty when nothing was."""
+    """The chair's summary of the speech for the minutes; may be empty."""
     paused_at: Mapped[datetime | None]
-    """Since when it waits for a point of order."""
+    """When the speech was paused by the current point of order."""
     paused_seconds: Mapped[int] = mapped_column(default=0)
-    """How long it waited for those before."""
+    """Total seconds of earlier interruptions."""
     ruling: Mapped[str] = mapped_column(default="")
-    """Of a point of order: what the chair ruled; empty when nothing."""
+    """The chair's ruling on a point of order; otherwise empty."""
     ruling_reason: Mapped[str] = mapped_column(default="")
-    """Why. Public."""
+    """The public reason for the ruling."""
 
 
 never_deleted("speech")
-# Nobody asks but who is here, for an item that is open and from which they need not stand aside.
+# Only a member who is present and not recused may ask to speak, and only on the open item.
 add_check_trigger(
     "speech_asked",
     "speech",

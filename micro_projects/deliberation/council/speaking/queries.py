@@ -1,4 +1,4 @@
-"""Reading speeches: a session's, who waits in which order, how long members have spoken in the cycle so far."""
+"""Queries on speeches: the speaking queue and members' speaking time in the cycle."""
 
 from __future__ import annotations
 
@@ -22,31 +22,31 @@ from micro_projects.web.formatting import ZONE
 
 @dataclass(frozen=True, slots=True)
 class Floor:
-    """A session's speeches, and the seconds its waiting members spoke in the cycle's other sessions."""
+    """A session's speeches, with the seconds each member spoke in the cycle's other sessions (`before`)."""
 
     speeches: Sequence[Speech]
     before: Mapping[int, int]
 
     @property
     def now(self) -> Speech | None:
-        """The speech being held."""
+        """The speech or point of order in progress, or None."""
         return next((s for s in self.given if s.paused_at is None), None)
 
     @property
     def paused(self) -> Speech | None:
-        """The speech that waits while a point of order is heard."""
+        """The speech paused by a point of order, or None."""
         return next((s for s in self.given if s.paused_at is not None), None)
 
     @property
     def given(self) -> list[Speech]:
-        """Given and not ended: one, or the interrupted one and the point of order after it."""
+        """Speeches granted and not ended: at most one, plus a point of order that interrupts it."""
         return [s for s in self.speeches if s.given_at is not None and s.ended_at is None]
 
-    held = given  # as released programs call it
+    held = given  # former name, kept for compatibility
 
     @property
     def waiting(self) -> list[Speech]:
-        """Those who asked and wait, next one first."""
+        """The pending requests to speak, next speaker first."""
         open_ = {s.number: s for s in waiting(self.speeches)}
         here: Counter[int] = Counter()
         for speech in self.speeches:
@@ -57,12 +57,12 @@ class Floor:
 
 
 def waiting(speeches: Sequence[Speech]) -> list[Speech]:
-    """Asked, and neither given nor withdrawn."""
+    """Return the requests to speak that have been neither granted nor withdrawn."""
     return [s for s in speeches if s.given_at is None and s.withdrawn_at is None]
 
 
 def speeches(session_id: int) -> Sequence[Speech]:
-    """Every speech of a session, as asked."""
+    """Return all of a session's speeches and requests, in the order requested."""
     return db.session.scalars(*_speeches(session_id)).all()
 
 
@@ -72,13 +72,15 @@ def _speeches(session_id: int) -> Select[Speech]:
 
 
 def floor(session: CouncilSession) -> Floor:
-    """Who has the floor and who waits for it: two statements, one when nobody waits."""
+    """Load a session's current speaker and speaking queue. Runs two queries, or one if nobody is waiting."""
     all_ = speeches(session.id)
     return Floor(all_, spoken_before(session) if waiting(all_) else {})
 
 
 def spoken_before(session: CouncilSession) -> dict[int, int]:
-    """Seconds that each has spoken in the other sessions of the cycle; without a cycle, of the community's year."""
+    """Return seconds spoken per person id in the cycle's other sessions, or that year's if the session has no
+    cycle.
+    """
     query = (
         select(Speech.person_id, func.sum(Speech.seconds))
         .join(CouncilSession, CouncilSession.id == Speech.session_id)
@@ -103,6 +105,6 @@ def spoken_before(session: CouncilSession) -> dict[int, int]:
 
 
 def speech(session_id: int, number: int) -> Speech:
-    """A speech of a session; refused (404) when there is none."""
+    """Return a session's speech with this number. Raises `Refused` (404) if there is none."""
     query = select(Speech).where(Speech.session_id == session_id, Speech.number == number)
     return require_found(db.session.scalar(query), NO_SPEECH)

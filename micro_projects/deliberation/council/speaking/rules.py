@@ -1,4 +1,4 @@
-"""Who speaks next: points of order, then whoever has spoken least, then first asked. Pure (procedure: Sessions)."""
+"""Pure rules for the speaking order: points of order first, then whoever has spoken least, then first to ask."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from micro_projects.kernel.refusal import N_
 
 KINDS = {"speech": N_("发言"), "point_of_order": N_("程序问题")}
 RULINGS = {"sustained": N_("成立"), "not_sustained": N_("不成立")}
-"""What the chair rules on a point of order."""
+"""Possible rulings on a point of order, with labels."""
 
 
 class Asked(NamedTuple):
-    """Somebody who waits for the floor."""
+    """A pending request to speak."""
 
     number: int
     person_id: int
@@ -23,10 +23,10 @@ class Asked(NamedTuple):
 
 
 def in_order(waiting: Iterable[Asked], here: Mapping[int, int], before: Mapping[int, int]) -> list[Asked]:
-    """Those who wait, the next speaker first.
+    """Sort pending requests into speaking order.
 
-    A point of order goes before every speech, and among themselves they go as asked. Speeches go by the seconds that
-    the person has spoken in this session (`here`), then in the cycle's other sessions (`before`), then as asked.
+    Points of order come first, in the order raised. Speeches are ordered by seconds spoken in this session
+    (`here`), then in the cycle's other sessions (`before`), then by time of request.
     """
 
     def turn(asked: Asked) -> tuple[bool, int, int, datetime, int]:
@@ -39,5 +39,5 @@ def in_order(waiting: Iterable[Asked], here: Mapping[int, int], before: Mapping[
 
 
 def seconds(given_at: datetime, ended_at: datetime, paused: int = 0) -> int:
-    """How long somebody had the floor, in whole seconds; what points of order took is not theirs."""
+    """Return a speech's length in whole seconds, less the `paused` seconds taken by points of order."""
     return max(0, int((ended_at - given_at).total_seconds()) - paused)

@@ -1,4 +1,4 @@
-"""Asking for the floor and giving it, on the pages of `live.views`."""
+"""Form handlers for the speaking order, posted from the chair and seat pages in `live.views`."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/sessions/<code>/speeches")
 @allow("speech.ask")
 def ask_to_speak(code: str) -> Any:
-    """I want to speak; the chair may record a raised hand."""
+    """Request the floor for the current member, or for the members the chair selected."""
     session = queries.session(code)
     people, own = ticked_or_me(session)
     kind = chosen("kind", speaking_rules.KINDS)
@@ -38,7 +38,7 @@ def ask_to_speak(code: str) -> Any:
 @bp.post("/sessions/<code>/speeches/<int:number>/give")
 @allow("speech.give")
 def give_word(code: str, number: int) -> Any:
-    """The word to the first in order, or to another with a reason."""
+    """Give the floor to a waiting member, with a reason if they are not next in order."""
     session, form = queries.session(code), OutOfTurn()
     speech = speaking_queries.speech(session.id, number)
     return _by_chair(
@@ -49,7 +49,7 @@ def give_word(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/speeches/<int:number>/end")
 @allow("speech.end")
 def end_speech(code: str, number: int) -> Any:
-    """Finished."""
+    """End a speech in progress."""
     session = queries.session(code)
     speech = speaking_queries.speech(session.id, number)
     with begin_write() as at:
@@ -60,7 +60,7 @@ def end_speech(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/speeches/<int:number>/said")
 @allow("speech.write_down")
 def write_down(code: str, number: int) -> Any:
-    """What was said, for the minutes."""
+    """Save the chair's summary of a speech for the minutes."""
     session, form = queries.session(code), Said()
     speech = speaking_queries.speech(session.id, number)
     return _by_chair(
@@ -73,7 +73,7 @@ def write_down(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/speeches/<int:number>/rule")
 @allow("speech.rule")
 def rule_on_point(code: str, number: int) -> Any:
-    """The chair rules on a point of order."""
+    """Submit the chair's ruling on a point of order."""
     session, form = queries.session(code), Ruling()
     speech = speaking_queries.speech(session.id, number)
     said = (request.form.get("ruling", ""), form.reason.data or "")
@@ -83,7 +83,7 @@ def rule_on_point(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/speeches/<int:number>/withdraw")
 @allow("speech.withdraw")
 def withdraw_speech(code: str, number: int) -> Any:
-    """No more."""
+    """Withdraw a pending request to speak."""
     session = queries.session(code)
     speech = speaking_queries.speech(session.id, number)
     with begin_write() as at:
@@ -92,7 +92,7 @@ def withdraw_speech(code: str, number: int) -> Any:
 
 
 def _own(person_id: int) -> bool:
-    """Whether to go back to one's own seat: it is one's own speech, pressed there."""
+    """Return whether to redirect to the seat page: the speech is the user's own and the form was not the chair's."""
     return person_id == get_actor().id and request.form.get("from") != "chair"
 
 

@@ -1,4 +1,4 @@
-"""P7: commenting, replying, and changing one's own words: within ten minutes quietly, later as a visible correction."""
+"""Commands to comment, reply and edit (P7). An edit after ten minutes is shown as a correction."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ def comment(
     entry: RollEntry | None = None,
     photo: Prepared | None = None,
 ) -> Comment:
-    """Say something about the version in force while it is deliberated; a worker may enter it for a resident."""
+    """Post and return a comment on a proposal under discussion, and notify the proposal's author.
+
+    A community worker passes a resident's roll `entry` to post on their behalf.
+    """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(stance in own_rules.STANCES, rules.UNKNOWN_CHOICE)
     row = _say(by, proposal, stance, None, words, now, entry)
@@ -52,7 +55,10 @@ def reply(
     *,
     entry: RollEntry | None = None,
 ) -> Comment:
-    """Reply to a comment; a reply is not replied to."""
+    """Post and return a reply and notify the comment's author.
+
+    Raises `Refused` if `parent` is hidden or a reply itself.
+    """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(parent.proposal_id == proposal.id, own_rules.NO_COMMENT)
     require(parent.parent_id is None, own_rules.ONE_LEVEL)
@@ -66,7 +72,10 @@ def reply(
 def revise(
     by: Actor, proposal: Proposal, comment: Comment, words: str, now: datetime, *, correcting: bool
 ) -> CommentText:
-    """Change one's own words. Whoever did not mean to correct is refused once the ten minutes are over."""
+    """Store and return a new edition of the user's own comment.
+
+    After ten minutes it is marked as a correction, and raises `Refused` unless `correcting` confirms that.
+    """
     permit(by, "deliberation.revise", proposal.place_id, proposal.path)
     require(comment.proposal_id == proposal.id, own_rules.NO_COMMENT)
     require(by.person_id == comment.author_id, own_rules.NOT_OWN)

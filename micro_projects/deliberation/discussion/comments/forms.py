@@ -1,4 +1,4 @@
-"""Forms for what people say and ask: shape only."""
+"""Forms for comments, questions and answers. They validate input format only."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ _FOR_WHOM = _l("居民的证件号码、手机号或名册编号；会登记为�
 
 
 ASKING = "ask-"
-"""Before the role that is asked, in the one list of what a text may be."""
+"""Prefix that marks a `SayingForm.stance` choice as a question to the role that follows it."""
 
 
 class SayingForm(Form):
-    """The one box: say something, with or without a stance, or ask somebody who has to answer."""
+    """Combined form for posting a comment, with an optional stance, or a question to a role that must answer."""
 
     stance = RadioField(
         _l("发言类型"),
@@ -31,7 +31,7 @@ class SayingForm(Form):
             *(SelectChoice(ASKING + k, _l(v)) for k, v in question_rules.ASKING.items()),
         ],
         default="",
-        validate_choice=False,  # the act does; programs may send what is no longer offered
+        validate_choice=False,  # the command validates; API clients may send retired choices
         description=_l("提问会限期公开答复；没有答复之前，一直显示等了几天。"),
     )
     text = TextAreaField(
@@ -46,13 +46,13 @@ class SayingForm(Form):
 
     @property
     def asks(self) -> str:
-        """The role that is asked; nothing when it is a comment."""
+        """The role that the question is addressed to, or an empty string for a comment."""
         said: str = self.stance.data or ""
         return said.removeprefix(ASKING) if said.startswith(ASKING) else ""
 
 
 class ReplyForm(Form):
-    """A reply."""
+    """Form for replying to a comment."""
 
     text = TextAreaField(
         _l("您的回复"),
@@ -65,13 +65,13 @@ class ReplyForm(Form):
 
 
 class RevisionForm(Form):
-    """One's own words, changed."""
+    """Form for editing one's own comment."""
 
     text = TextAreaField(_l("发言内容"), [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)])
 
 
 class QuestionForm(Form):
-    """A question and to whom, as programs send it; people use the one box."""
+    """Question-only form, for API clients. The web page uses `SayingForm`."""
 
     to_role = RadioField(
         _l("提问对象"),
@@ -86,7 +86,7 @@ class QuestionForm(Form):
 
 
 class AnswerForm(Form):
-    """An answer."""
+    """Form for answering a question."""
 
     text = TextAreaField(
         _l("答复"),

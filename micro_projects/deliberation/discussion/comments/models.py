@@ -1,4 +1,4 @@
-"""Comments in threads of one level, and every edition of their words. Nobody writes in another's name."""
+"""Tables for comments, their replies and every edition of their text."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Comment(Base):
-    """That a resident said something about a version of a proposal (评论), or replied to such a comment."""
+    """A resident's comment (评论) on a version of a proposal, or a reply to one. The text is in `CommentText`."""
 
     __tablename__ = "comment"
     __table_args__ = (
@@ -23,15 +23,15 @@ class Comment(Base):
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     parent_id: Mapped[int | None] = mapped_column(ForeignKey("comment.id"), index=True)
-    """The comment it replies to, which is no reply itself."""
+    """For a reply, the top-level comment that it replies to."""
     version: Mapped[int]
-    """The version spoken about."""
+    """The proposal version commented on."""
     stance: Mapped[str]
     at: Mapped[datetime]
 
 
 class CommentText(Base):
-    """One edition of a comment's words: the first, an edit within ten minutes, or a correction."""
+    """One edition of a comment's text: the original, an edit within ten minutes, or a later correction."""
 
     __tablename__ = "comment_text"
     __table_args__ = (
@@ -42,10 +42,10 @@ class CommentText(Base):
     comment_id: Mapped[int] = mapped_column(ForeignKey("comment.id"), primary_key=True)
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The comment's author: held by the database."""
+    """The editor, whom a trigger requires to be the comment's author."""
     text: Mapped[str]
     correction: Mapped[bool]
-    """Made later than ten minutes after the comment: what stood there is shown with it."""
+    """Whether this edition came over ten minutes after the comment, so that the previous text stays visible."""
     at: Mapped[datetime]
 
 
@@ -77,7 +77,7 @@ add_check_trigger(
         "WHERE t.comment_id = NEW.comment_id)"
     ),
 )
-# Later than ten minutes after it was said nothing is quietly changed (whole seconds on SQLite).
+# An edit after ten minutes must be marked as a correction (SQLite compares whole seconds).
 _LATE = "NEW.number > 1 AND NOT NEW.correction AND EXISTS (SELECT 1 FROM comment c WHERE c.id = NEW.comment_id AND "
 add_check_trigger(
     "comment_text_late",
@@ -86,7 +86,7 @@ add_check_trigger(
     sqlite_if=f"{_LATE}unixepoch(NEW.at) - unixepoch(c.at) > 600)",
     postgres_if=f"{_LATE}NEW.at > c.at + interval '10 minutes')",
 )
-# What is hidden stays as it was hidden.
+# A hidden comment cannot be edited.
 add_check_trigger(
     "comment_text_hidden",
     "comment_text",

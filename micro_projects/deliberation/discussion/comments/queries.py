@@ -1,4 +1,4 @@
-"""Reading comments: threads with their replies and every edition of the words, and what the notice shows of them."""
+"""Queries on comments: threads, replies, edit history and the summary for the D2 notice."""
 
 from __future__ import annotations
 
@@ -20,12 +20,15 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 REPLIES_SHOWN = 10
-"""Of each thread in the list; all of them are on the thread's own page."""
+"""Replies shown per thread in the list. The thread's own page shows all of them."""
 
 
 @dataclass(frozen=True, slots=True)
 class Spoken:
-    """A comment or reply as it is shown; `texts` are its editions, oldest first, none when it is hidden."""
+    """A comment or reply prepared for display.
+
+    `texts` holds its editions, oldest first; empty if hidden from the viewer.
+    """
 
     comment: Comment
     name: str
@@ -33,22 +36,22 @@ class Spoken:
     token: str
     hidden: Hidden | None = None
     more: int = 0
-    """How many replies there are."""
+    """Number of replies."""
     replies: tuple[Spoken, ...] = ()
 
     @property
     def text(self) -> str:
-        """As it reads now."""
+        """The current text, or an empty string if hidden."""
         return self.texts[-1].text if self.texts else ""
 
     @property
     def edited(self) -> CommentText | None:
-        """The last edit within the ten minutes, if there was one."""
+        """The last edit made within the first ten minutes, or None."""
         return next((t for t in reversed(self.texts) if t.number > 1 and not t.correction), None)
 
     @property
     def corrections(self) -> list[tuple[CommentText, CommentText]]:
-        """What was corrected, newest first: before and after."""
+        """The (before, after) editions of each correction, newest first."""
         pairs = zip(self.texts, self.texts[1:], strict=False)
         return [(old, new) for old, new in pairs if new.correction][::-1]
 
@@ -56,7 +59,11 @@ class Spoken:
 def threads(
     proposal_id: int, before: int, limit: int, viewer: int | None, stance: str | None = None
 ) -> list[Spoken]:
-    """Comments with their first replies, newest first, before an id (0: from the newest): four statements."""
+    """Return a page of a proposal's comments with their first replies, newest first, in four queries.
+
+    `before` is a cursor id, or 0 for the first page. `viewer` is a person id, who may see their own hidden
+    comments.
+    """
     query, given = _threads(proposal_id, limit)
     if stance is not None:
         query = query.where(Comment.stance == stance)
@@ -86,7 +93,7 @@ def _texts_of(ids: Sequence[int]) -> Select[CommentText]:
 
 
 def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spoken:
-    """One comment with its replies, oldest first, after an id."""
+    """Return one comment with up to `limit` of its replies after the id `after`, oldest first."""
     name = db.session.scalar(select(Person.public_name).where(Person.id == comment.author_id)) or ""
     query = (
         select(Comment, Person.public_name)
@@ -118,7 +125,7 @@ def _first_replies_query(ids: Sequence[int]) -> Executable:
 def _with_replies(
     roots: Sequence[tuple[Comment, str, int]], replies: Sequence[tuple[Comment, str]], viewer: int | None
 ) -> list[Spoken]:
-    """What hidden words said is read for nobody but their author."""
+    """Assemble comments and replies into `Spoken` threads. Hidden text is included only if `viewer` wrote it."""
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
     standing = conduct.load_moderation_status({"comment": ids})
     texts: dict[int, list[CommentText]] = {one: [] for one in ids}
@@ -138,7 +145,7 @@ def _with_replies(
 
 
 def by_token(token: str, proposal_id: int) -> Comment:
-    """The comment of an address; refused (404) when the proposal has none such."""
+    """Return the proposal's comment with this URL token. Raises `Refused` (404) if there is none."""
     key = conduct.contributed(token)
     comment = db.session.get(Comment, key.said_id) if key is not None and key.kind == "comment" else None
     comment = require_found(comment, NO_COMMENT)
@@ -146,13 +153,13 @@ def by_token(token: str, proposal_id: int) -> Comment:
 
 
 def newest_text(comment_id: int) -> CommentText:
-    """The words of a comment as they read now."""
+    """Return the latest edition of a comment's text."""
     query = select(CommentText).where(CommentText.comment_id == comment_id)
     return db.session.scalars(query.order_by(CommentText.number.desc()).limit(1)).one()
 
 
 def editions(comment_id: int, since: int) -> list[str]:
-    """What a comment has said from an edition on, and before that what stands struck beside a correction."""
+    """Return a comment's texts from edition `since` on, plus earlier ones shown struck through beside a correction."""
     query = select(CommentText).where(CommentText.comment_id == comment_id).order_by(CommentText.number)
     texts = db.session.scalars(query).all()
     struck = {one.number - 1 for one in texts if one.correction}
@@ -160,12 +167,14 @@ def editions(comment_id: int, since: int) -> list[str]:
 
 
 def is_hidden(comment_id: int) -> bool:
-    """Whether a comment is hidden."""
+    """Return whether moderation has hidden the comment."""
     return bool(conduct.hidden("comment", [comment_id]))
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Comments as conduct speaks of them (call ``said``): one statement."""
+    """Return each comment's author, current text and location, keyed by id; implements the `get_contributions`
+    hook.
+    """
     root = get_alias(Comment, "root")
     query = (
         select(Comment, CommentText, SubjectRow)
@@ -193,13 +202,13 @@ def _newest_number() -> Any:
     return newest.correlate(CommentText).scalar_subquery()
 
 
-# -- for the notice (D2) -----------------------------------------------------------------------------------
+# Summaries for the D2 notice
 
 
 def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
-    """How much was said of each proposal: comments by stance, replies, questions, and how much of it is hidden.
+    """Count each proposal's comments by stance, replies, questions and unanswered questions, keyed by proposal id.
 
-    What is hidden counts as hidden only. Two statements.
+    Hidden contributions are counted only under ``hidden``. Runs two queries.
     """
     counts: dict[int, dict[str, int]] = {one: {} for one in ids}
     gone = Comment.id.in_(conduct.hidden_ids("comment"))
@@ -232,10 +241,7 @@ def _questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
 
 
 def shown(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
-    """The newest comments of each proposal that have a stance and are not hidden, in their newest words.
-
-    As (stance, text), oldest first: one statement.
-    """
+    """Return (stance, current text) of each proposal's latest `most` visible comments with a stance, oldest first."""
     kept: dict[int, list[tuple[str, str]]] = {one: [] for one in ids}
     for proposal_id, stance, text in db.session.execute(*_select_shown(ids, most)):
         kept[proposal_id].append((stance, text))

@@ -1,4 +1,4 @@
-"""What a comment may be, and until when its words are edited: pure."""
+"""Pure rules for comments: stances, length limits and the editing window."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 LONGEST = 1000
 CARD_LINE = 140
-"""Characters that one reason on the card may have."""
+"""Maximum characters of one argument on the argument card."""
 EDITING = timedelta(minutes=10)
-"""So long after posting one's own words may be edited; later they are corrected, visibly."""
+"""How long after posting a comment can be edited. Later changes are shown as corrections."""
 MOST_EDITIONS = 10
 STANCES = {
     "for": N_("赞成"),
@@ -19,9 +19,9 @@ STANCES = {
     "improve": N_("改进建议"),
     "": N_("只是说说"),
 }
-"""A comment's stance; the last is none."""
+"""Comment stances with labels; the empty key means no stance."""
 OFFERED = tuple(stance for stance in STANCES if stance != "question")
-"""What one may choose. ``question`` wondered aloud, and nobody had to answer: who asks now puts it to somebody."""
+"""Stances offered in the form. ``question`` is retired: questions are now addressed to a role that must answer."""
 
 NO_COMMENT = Refusal("no_comment", N_("没有这条评论。"), N_("请从提案的讨论页查找。"), 404)
 ONE_LEVEL = Refusal(
@@ -45,10 +45,12 @@ ENOUGH = Refusal(
 
 
 def edited_until(said_at: datetime) -> datetime:
-    """The first instant at which words can no longer be edited, only corrected."""
+    """Return the time from which a change to a comment posted at `said_at` counts as a correction."""
     return said_at + EDITING
 
 
 def is_correction(said_at: datetime, now: datetime) -> bool:
-    """Whether changed words are a correction by now."""
+    """Return whether changing a comment posted at `said_at` now counts as a correction, because ten minutes have
+    passed.
+    """
     return now >= edited_until(said_at)

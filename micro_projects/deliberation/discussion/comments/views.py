@@ -1,4 +1,4 @@
-"""The discussion of a proposal: its comments in threads; saying something, replying, changing one's own words."""
+"""Pages for a proposal's discussion: reading, posting, replying to and editing comments."""
 
 from __future__ import annotations
 
@@ -42,30 +42,30 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_create, begin_write
 
 NO_STANCE = "none"
-"""What the address calls comments without a stance."""
+"""Value of the ``stance`` query argument that selects comments without a stance."""
 
 
 def address(code: str) -> str:
-    """A proposal's discussion."""
+    """Return the URL of a proposal's discussion page."""
     return url_for("deliberation.discussion", code=code)
 
 
 @bp.get("/proposals/<code>/discussion")
 @allow("deliberation.read")
 def discussion(code: str) -> Any:
-    """What residents say and ask about a proposal."""
+    """Show a proposal's comments and questions."""
     return discussion_page(code, SayingForm())
 
 
 @bp.post("/proposals/<code>/comments")
 @allow("deliberation.comment")
 def comment(code: str) -> Any:
-    """Say something, or ask somebody."""
+    """Post a comment or a question on a proposal."""
     return say(code, SayingForm())
 
 
 def say(code: str, form: SayingForm) -> Any:
-    """What the one box brought is said, or put to whom it asks."""
+    """Handle a submitted `SayingForm`: post it as a question if it names a role, otherwise as a comment."""
     proposal = proposals.by_code(code)
 
     def do(at: datetime) -> None:
@@ -88,12 +88,12 @@ def say(code: str, form: SayingForm) -> Any:
 
 
 def resident(typed: str | None, place_id: int) -> Any:
-    """The roll entry of whoever a worker writes for; None for oneself."""
+    """Return the roll entry of the resident identified by `typed`, for assisted posting; None if it is empty."""
     return proposals.entry_typed(typed, place_id) if typed else None
 
 
 def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
-    """The page, with what was typed and why it was refused."""
+    """Render a proposal's discussion page with `form` and its error messages `extra`."""
     actor, sheet = get_actor_or_none(), _open_sheet(code)
     p, viewer = sheet.proposal, actor.person_id if actor else None
     chosen = request.args.get("stance", "")
@@ -117,7 +117,7 @@ def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
 
 
 def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
-    """The comments seen in parts: all, and by stance."""
+    """Return the stance filter tabs as (label, URL, is selected)."""
     named = [("", _("全部")), *((key or NO_STANCE, _(own_rules.STANCES[key])) for key in own_rules.OFFERED)]
     return [
         (word, f"{url_for('deliberation.discussion', code=code, stance=key or None)}#comments", key == chosen)
@@ -134,7 +134,7 @@ def _open_sheet(code: str) -> ProposalPage:
 def _around(
     sheet: ProposalPage, actor: Actor | None, rows: Sequence[Spoken], asked: Sequence[int]
 ) -> dict[str, Any]:
-    """What every page of a discussion knows."""
+    """Return the template variables shared by the discussion and thread pages."""
     p = sheet.proposal
     mine = [row.comment.id for row in rows if actor and row.comment.author_id == actor.person_id]
     every = [one.comment.id for row in rows for one in (row, *row.replies)]
@@ -155,20 +155,20 @@ def _around(
     }
 
 
-# -- one comment -----------------------------------------------------------------------------------------
+# Single comments
 
 
 @bp.get("/proposals/<code>/discussion/<token>")
 @allow("deliberation.read")
 def thread(code: str, token: str) -> Any:
-    """One comment with all its replies."""
+    """Show one comment with its replies."""
     return _thread_page(code, token, ReplyForm())
 
 
 @bp.post("/proposals/<code>/discussion/<token>/replies")
 @allow("deliberation.comment")
 def reply(code: str, token: str) -> Any:
-    """Reply to a comment."""
+    """Post a reply to a comment."""
     form, proposal = ReplyForm(), proposals.by_code(code)
 
     def do(at: datetime) -> None:
@@ -204,7 +204,7 @@ def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any
 @bp.get("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
 def revise(code: str, token: str) -> Any:
-    """One's own words, to be changed."""
+    """Show the form for editing the current user's own comment."""
     sheet = _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
@@ -215,7 +215,7 @@ def revise(code: str, token: str) -> Any:
 @bp.post("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
 def revise_post(code: str, token: str) -> Any:
-    """Change them: an edit within ten minutes, later a correction."""
+    """Save a change to the current user's comment: an edit within ten minutes, otherwise a correction."""
     form, sheet = RevisionForm(), _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)

@@ -1,4 +1,4 @@
-"""P7: professional opinions, a quotation the council commissions when they are overdue, and that they are."""
+"""Commands for professional opinions, commissioned quotations and overdue notices (P7)."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ LATE = {
 
 @dataclass(frozen=True, slots=True)
 class Given:
-    """An opinion as it is given: by the officer, or by somebody the officer names."""
+    """Input for an opinion, given by the officer or recorded for a named counsel or expert."""
 
     kind: str
     favourable: bool = True
@@ -67,7 +67,11 @@ class Given:
 
 
 def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinion:
-    """An opinion on the version in force (P7): infeasible or unlawful with why, a price with what it is made of."""
+    """Record, publish and return an opinion on a proposal's current version (P7).
+
+    An unfavourable opinion needs an explanation and a price needs line items. A legal counsel may give only
+    legality opinions.
+    """
     permit(by, "deliberation.opinion", proposal.place_id, proposal.path)
     if not opinion_rules.gives_all(by, proposal.path):
         require(given.kind in opinion_rules.COUNSELS, opinion_rules.NOT_COUNSELS)
@@ -98,7 +102,10 @@ def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> 
 def commission_quotation(
     by: Actor, proposal: Proposal, who: str, items: Sequence[Item], words: str, now: datetime
 ) -> Opinion:
-    """The opinions are overdue: the council's convener records a commissioned quotation as the price (P7)."""
+    """Record, publish and return a quotation commissioned by the council, which serves as the price opinion (P7).
+
+    Raises `Refused` unless the officer's opinions are missing and overdue.
+    """
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
     _require_in_time(by, proposal, "price")
     require(opinion_queries.of(proposal).assessed is None, rules.OPINION_THERE)
@@ -115,7 +122,10 @@ def commission_quotation(
 
 
 def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now: datetime) -> None:
-    """An opinion was not given in time: disclosed with the office that holds it. The clock."""
+    """Publish that a proposal's opinion is overdue and notify those concerned; run by the scheduler.
+
+    `what` is ``legality``, or ``opinion`` for feasibility and price.
+    """
     permit(by, "deliberation.note_overdue", proposal.place_id, proposal.path)
     journal.write_audit_entry(
         by, "deliberation.overdue", proposal.ref, now, step=what, until=until.isoformat()
@@ -134,11 +144,14 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
 
 
 def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
-    """Opinions are for what is deliberated; the legality one may still come while D2 runs. Never on one's own."""
+    """Raise `Refused` unless the proposal can take this kind of opinion now and `by` has no conflict of interest.
+
+    A legality opinion is also accepted after the proposal has advanced, during D2.
+    """
     open_ = rules.may_speak(proposal.state) or (kind == "legality" and proposal.state == "advanced")
     require(open_, rules.NOT_DELIBERATING)
     require(not condition_queries.interested(proposal, by.id), proposal_rules.OWN_INTEREST)
-    if kind != "legality":  # the motion names the price
+    if kind != "legality":  # the motion being voted on states the price
         require_no_vote(proposal)
 
 
@@ -203,7 +216,7 @@ def _disclose(row: Opinion, proposal: Proposal, sentence: Sentence, now: datetim
 
 
 def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> dict[str, object]:
-    """An opinion as disclosed, with what it rests on."""
+    """Return an opinion, its line items and its documents' hashes as facts for the public log."""
     return {
         "kind": row.kind,
         "favourable": row.favourable,

@@ -1,4 +1,4 @@
-"""Forms of opinions: shape only."""
+"""Forms for professional opinions. They validate input format only."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from micro_projects.web.forms import (
 
 
 class ItemsField(RowsField):
-    """What a price is made of, a line each; after `validate` its `items` are there."""
+    """Text field for a price's line items, one per line. Validation parses them into `items`."""
 
     def __init__(self, label: Any = None, validators: Any = None, **kwargs: Any) -> None:
         kwargs.setdefault(
@@ -43,10 +43,10 @@ class ItemsField(RowsField):
         super().__init__(label, validators, **kwargs)
         self.items: Sequence[Item] = ()
         self.asked: import_feedback.ColumnQuestions | None = None
-        """Headings that nobody knows: the page asks what they are."""
+        """Questions to show the user about unrecognised column headings."""
 
     def pre_validate(self, form: Any) -> None:
-        """Every line must be read; the first that is not is named."""
+        """Parse the entered lines into `items`, raising `StopValidation` for the first invalid one."""
         if not (self.data or "").strip():
             return
         said = import_feedback.read_column_choices(PRICES)
@@ -62,7 +62,7 @@ class ItemsField(RowsField):
 
 
 class GivenForm(Form):
-    """Who gives an opinion, and what it rests on."""
+    """Base form for an opinion: who gives it, and a supporting document."""
 
     capacity = RadioField(
         _l("意见出具人"),
@@ -78,7 +78,7 @@ class GivenForm(Form):
     document = UploadField(_l("附件"), [Optional()])
 
     def validate_given_by(self, field: StringField) -> None:
-        """Another's opinion is not the officer's own."""
+        """Reject another person's name when the opinion is marked as the officer's own."""
         own = adds_nothing(field.data, get_actor().name, "本人", "专员本人", "街道专员")  # zh only
         if self.capacity.data == "officer" and not own:
             raise StopValidation(
@@ -87,7 +87,7 @@ class GivenForm(Form):
 
 
 class LegalityForm(GivenForm):
-    """Whether it is lawful."""
+    """Form for a legality opinion."""
 
     favourable = RadioField(_l("是否合法"), [require_choice()], choices=yes_no(_l("合法"), _l("不合法")))
     explanation = TextAreaField(
@@ -98,7 +98,7 @@ class LegalityForm(GivenForm):
 
 
 class FeasibilityForm(GivenForm):
-    """Whether it can be done."""
+    """Form for a feasibility opinion."""
 
     favourable = RadioField(_l("是否可行"), [require_choice()], choices=yes_no(_l("可行"), _l("不可行")))
     explanation = TextAreaField(
@@ -109,7 +109,7 @@ class FeasibilityForm(GivenForm):
 
 
 class PriceForm(GivenForm):
-    """What it costs, and of what that is made."""
+    """Form for an itemised price opinion."""
 
     items = ItemsField(_l("分项"), [required(_l("请至少写一项。"))])
     explanation = TextAreaField(
@@ -123,7 +123,7 @@ FORMS = {"legality": LegalityForm, "feasibility": FeasibilityForm, "price": Pric
 
 
 class QuotationForm(Form):
-    """A commissioned quotation."""
+    """Form for a quotation commissioned by the council."""
 
     who = StringField(_l("由谁报价"), [required(), at_most(80)])
     items = ItemsField(_l("分项"), [required(_l("请至少写一项。"))])

@@ -1,4 +1,4 @@
-"""Professional opinions (专业意见): on legality, feasibility and price, each bound to one version of the text."""
+"""Tables for professional opinions (专业意见) on legality, feasibility and price, each tied to a proposal version."""
 
 from datetime import datetime
 
@@ -12,7 +12,10 @@ from micro_projects.kernel.money import Money
 
 
 class Opinion(Base):
-    """One opinion. A later one of the same kind on the same version takes its place; a new version needs new ones."""
+    """One opinion on a proposal version.
+
+    A later one of the same kind supersedes it; a new version needs new opinions.
+    """
 
     __tablename__ = "opinion"
     __table_args__ = (
@@ -36,16 +39,18 @@ class Opinion(Base):
     kind: Mapped[str]
     """``legality``, ``feasibility``, ``price``."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """The officer who gives or records it; of a commissioned quotation the convener."""
+    """The officer or counsel who recorded it, or the moderator for a commissioned quotation."""
     at: Mapped[datetime] = mapped_column()
     favourable: Mapped[bool]
-    """Lawful; feasible. A price always is."""
+    """Whether the proposal is lawful or feasible; always true for a price."""
     capacity: Mapped[str]
-    """Who gave it: ``officer``, ``counsel`` (the community's lawyer), ``expert``, ``quoted`` (the council asked)."""
+    """Who gave it: ``officer``, ``counsel`` (the community's lawyer), ``expert``, or ``quoted`` (commissioned
+    quotation).
+    """
     given_by: Mapped[str] = mapped_column()
-    """Their name; empty when the officer gives it."""
+    """Name of the person or organisation that gave it; empty for the officer."""
     price: Mapped[Money | None]
-    """The sum of its items."""
+    """For a price opinion, the sum of its line items."""
     explanation: Mapped[str] = mapped_column()
     given_by_told: Mapped[str] = column_property(
         telling.redact_column(given_by, "proposal", proposal_id, "proposal.opinion", "person", at=at)
@@ -56,7 +61,7 @@ class Opinion(Base):
 
 
 class OpinionItem(Base):
-    """One line of a price's basis: so much of something at a unit price."""
+    """One line item of a price opinion: a quantity at a unit price."""
 
     __tablename__ = "opinion_item"
     __table_args__ = (
@@ -69,14 +74,14 @@ class OpinionItem(Base):
     item: Mapped[str]
     unit: Mapped[str]
     quantity: Mapped[int] = mapped_column(BigInteger)
-    """In thousandths."""
+    """Quantity in thousandths of `unit`."""
     unit_price: Mapped[Money]
     amount: Mapped[Money]
     """Quantity times unit price, rounded to the fen."""
 
 
 class OpinionFile(Base):
-    """What an opinion rests on: a document or a photo, public."""
+    """A public document or photo that supports an opinion."""
 
     __tablename__ = "opinion_file"
 

@@ -1,7 +1,8 @@
-"""What a price is made of, as people type it or copy it out of a spreadsheet. Pure.
+"""Parse a price's line items from typed text or a pasted spreadsheet.
 
-With headings each column is known by its name. Without, a line is name, unit, quantity and unit price, perhaps with a
-number before and the amount behind. A comma that may belong to an amount is asked about, never guessed.
+If there are headings, columns are matched by name. Otherwise each line is name, unit, quantity and unit price,
+optionally preceded by a row number and followed by the amount. A comma that could be a thousands separator is
+reported as an error, never guessed.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ TOO_LONG = N_("名称或单位是空的，或者超过 60 个字。")
 
 @dataclass(frozen=True, slots=True)
 class Item:
-    """One line of a price: the quantity in thousandths."""
+    """One line item of a price. `quantity` is in thousandths."""
 
     item: str
     unit: str
@@ -92,12 +93,16 @@ PRICES = Table(
 
 
 def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
-    """The rows of a price, whether or not headings stand above them; each has an `Item` under the key ``row``."""
+    """Parse price line items, with or without a heading row. Each valid row has an `Item` under the key ``row``.
+
+    `told` holds the user's choices for unrecognised headings. A stated amount other than quantity times unit price
+    is reported as a fault.
+    """
     try:
         found = read(book, PRICES, told)
     except Refused as refused:
         if refused.refusal.code != "no_column" or refused.facts.get("known", 0) > 1 or told:
-            raise  # there are headings, and one is missing
+            raise  # headings are present but one is missing
         found = _without_headings(book)
     rows, faults = [], list(found.faults)
     for row in found.rows:
@@ -145,7 +150,7 @@ def _without_headings(book: Workbook) -> Read:
 
 
 def _four(cells: Sequence[Value]) -> Sequence[Value]:
-    """Name, unit, quantity, unit price, and the amount where it is there."""
+    """Return name, unit, quantity, unit price and any amount, without a leading row number; else raise `CellError`."""
     if len(cells) > 4 and re.fullmatch(r"[0-9]{1,3}[.、]?", kinds.compact(cells[0])):
         cells = cells[1:]
     if len(cells) < 4:
@@ -156,7 +161,7 @@ def _four(cells: Sequence[Value]) -> Sequence[Value]:
 
 
 def _lines(book: Workbook) -> Iterator[tuple[int, str | Sequence[Value]]]:
-    """Each line with something in it; of a spreadsheet, its filled cells."""
+    """Yield (line number, text) for each non-blank line, or (row number, non-empty cells) for a spreadsheet."""
     if not book.sheets:
         for number, line in enumerate(book.text.splitlines(), start=1):
             if line.strip():
@@ -169,7 +174,10 @@ def _lines(book: Workbook) -> Iterator[tuple[int, str | Sequence[Value]]]:
 
 
 def _cut(line: str) -> Sequence[Value]:
-    """At tabs, else strokes, semicolons, Chinese commas, commas, spaces: the first of them the line has twice."""
+    """Split a line into cells at tabs, bars, semicolons or Chinese commas, whichever first gives three or more.
+
+    Falls back to commas, then spaces. Raises `CellError` if a comma could be a thousands separator.
+    """
     for mark in ("\t", r"\|", "[;；]", "，"):
         cells = [cell.strip() for cell in re.split(mark, line.strip())]
         if len(cells) > 2:

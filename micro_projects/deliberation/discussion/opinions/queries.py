@@ -1,4 +1,4 @@
-"""Reading opinions: what is in force on the version in force, and what is still awaited."""
+"""Queries on professional opinions: the current ones for each proposal, and those still awaited."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ from micro_projects.proposals.proposal.page_queries import apart_from
 
 @dataclass(frozen=True, slots=True)
 class InForce:
-    """The newest opinion of each kind on one version."""
+    """The latest opinion of each kind on one proposal version."""
 
     version: int
     of: dict[str, Opinion] = field(default_factory=dict)
 
     @property
     def feasible(self) -> bool | None:
-        """Whether it was found feasible; None: nobody said."""
+        """Whether the proposal was found feasible; None if there is no feasibility opinion."""
         row = self.of.get("feasibility")
         return row.favourable if row else None
 
@@ -52,20 +52,20 @@ class InForce:
 
     @property
     def assessed(self) -> rules.Assessed | None:
-        """What they come to for the agenda."""
+        """The combined assessment for the agenda, or None if an opinion is missing."""
         row = self.of.get("price")
         price = row.price if row else None
         return opinion_rules.assessed(self.version, self.feasible, price, quoted=self.quoted)
 
     @property
     def price(self) -> Money | None:
-        """The price in force: what the ballot and the project cost."""
+        """The assessed price, used as the cost on the ballot and of the project; None if missing or infeasible."""
         known = self.assessed
         return known.price if known else None
 
 
 def in_force(ids: Sequence[int]) -> dict[int, InForce]:
-    """The opinions on the version in force of each of several proposals that has one: one statement."""
+    """Return the opinions on each proposal's current version, keyed by proposal id; omits proposals with none."""
     found: dict[int, InForce] = {}
     for row in db.session.scalars(*_in_force(ids)):
         found.setdefault(row.proposal_id, InForce(row.version)).of[row.kind] = row
@@ -83,32 +83,32 @@ def _in_force(ids: Sequence[int]) -> Select[Opinion]:
 
 
 def price(proposal_id: int) -> Money | None:
-    """The price of the opinion in force: what the ballot and the project cost."""
+    """Return the assessed price of a proposal's current version, or None if it is missing or infeasible."""
     known = in_force([proposal_id]).get(proposal_id)
     return known.price if known else None
 
 
 def of(proposal: Proposal) -> InForce:
-    """The opinions on one proposal's version in force."""
+    """Return the opinions on a proposal's current version; the result is empty if there are none."""
     return in_force([proposal.id]).get(proposal.id) or InForce(proposal.version)
 
 
 class Shown(NamedTuple):
-    """An opinion with its giver's public name."""
+    """An opinion with the public name of the person who recorded it."""
 
     opinion: Opinion
     by: str
 
 
 def newest(proposal_id: int) -> dict[str, Shown]:
-    """The newest opinion of each kind, of whichever version: one statement."""
+    """Return a proposal's latest opinion of each kind, on any version, keyed by kind."""
     query = select(Opinion, Person.public_name).join(Person, Person.id == Opinion.by_id)
     query = query.where(Opinion.proposal_id == proposal_id).order_by(Opinion.id)
     return {row[0].kind: Shown(*row) for row in db.session.execute(query)}
 
 
 def items(ids: Sequence[int]) -> dict[int, list[OpinionItem]]:
-    """What prices are made of: one statement."""
+    """Return the line items of these price opinions, keyed by opinion id."""
     found: dict[int, list[OpinionItem]] = defaultdict(list)
     query = select(OpinionItem).where(OpinionItem.opinion_id.in_(ids))
     for row in db.session.scalars(query.order_by(OpinionItem.opinion_id, OpinionItem.number)):
@@ -117,7 +117,7 @@ def items(ids: Sequence[int]) -> dict[int, list[OpinionItem]]:
 
 
 def files(ids: Sequence[int]) -> dict[int, list[File]]:
-    """What opinions rest on: one statement."""
+    """Return the supporting files of these opinions, keyed by opinion id."""
     found: dict[int, list[File]] = defaultdict(list)
     query = select(OpinionFile.opinion_id, File).join(File, File.id == OpinionFile.file_id)
     for row in db.session.execute(query.where(OpinionFile.opinion_id.in_(ids)).order_by(File.id)):
@@ -126,32 +126,36 @@ def files(ids: Sequence[int]) -> dict[int, list[File]]:
 
 
 def newest_legality(ids: Sequence[int]) -> dict[int, Opinion]:
-    """The newest legality opinion of each of several proposals, of whichever version: one statement."""
+    """Return each proposal's latest legality opinion, on any version, keyed by proposal id."""
     query = select(Opinion).where(Opinion.proposal_id.in_(ids), Opinion.kind == "legality")
     return {row.proposal_id: row for row in db.session.scalars(query.order_by(Opinion.id))}
 
 
 def since(proposal: Proposal) -> datetime:
-    """Since when opinions are awaited: deliberation began, or the version in force was made later."""
+    """Return when a proposal's opinions were first awaited: its last state change or current version, whichever is
+    later.
+    """
     version = proposals.version(proposal.id, proposal.version)
     return max(proposal.state_since, version.made_at)
 
 
 def until(proposal: Proposal) -> datetime:
-    """Until when the officer has to give them on the version in force (P7)."""
+    """Return the officer's deadline for opinions on a proposal's current version (P7)."""
     days = proposals.cycle_of(proposal).pack.opinion_days
     return places.due_after(since(proposal), days)
 
 
 def blocked(proposal: Proposal) -> str | None:
-    """What keeps a proposal off the agenda (`rules.blocked`)."""
+    """Return why a proposal cannot go on the council's agenda (``rerun``, ``no_opinion``, ``price``), or None."""
     cap = proposals.cycle_of(proposal).pack.cap(proposal.kind)
     owed = proposals.rerun_pending(proposal.id)
     return rules.blocked(proposal.version, of(proposal).assessed, cap, owed=owed)
 
 
 def held(proposal: Proposal) -> bool:
-    """Whether D1 holds it again: by a timely letter that was found later, or by the supplement that followed."""
+    """Return whether a D1 notice holds the proposal again, through a late-recorded objection or a supplementary
+    notice.
+    """
     return bool(db.session.scalar(*_held(proposal.id)))
 
 
@@ -161,7 +165,7 @@ def _held(proposal_id: int) -> Select[bool]:
 
 
 class Due(NamedTuple):
-    """A proposal before the council, with what its opinions come to and the hash of its text in force."""
+    """A proposal ready for the council, with its assessment and the hash of its current text."""
 
     proposal: Proposal
     cycle: Cycle
@@ -170,9 +174,9 @@ class Due(NamedTuple):
 
 
 def before_council(place_id: int, only: int | None = None) -> list[Due]:
-    """A community's deliberating and deferred proposals that are assessed, not held, not carried on: two statements.
+    """Return a community's assessed proposals that are under discussion or deferred, and not held or carried over.
 
-    `only`: this proposal, if it is one of them.
+    `only` limits the result to one proposal id. Runs two queries.
     """
     rows = db.session.execute(*_before_council(place_id, only, one=only is not None)).all()
     known = in_force([row[0].id for row in rows])
@@ -200,7 +204,7 @@ def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Pro
 
 
 class Awaited(NamedTuple):
-    """A deliberating proposal whose text lacks opinions: since when, and which (``opinion``, ``legality``)."""
+    """A proposal under discussion that lacks opinions: since when, and which (``opinion``, ``legality``)."""
 
     proposal: Proposal
     since: datetime
@@ -209,17 +213,20 @@ class Awaited(NamedTuple):
 
 
 def awaited() -> list[Awaited]:
-    """Every one, for the clock: two statements."""
+    """Return all proposals under discussion that still lack opinions, for the scheduler."""
     return _awaited(unassessed())
 
 
 def awaited_below(paths: Sequence[str], person_id: int | None = None) -> list[Awaited]:
-    """The same below some places, for an officer's and a moderator's desk; not what that person stands aside from."""
+    """Return the proposals under `paths` that lack opinions, except those in which `person_id` has an interest."""
     return _awaited(_to_judge(paths, person_id)) if paths else []
 
 
 def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> list[Awaited]:
-    """Those that lack the opinion on legality, longest waiting first: a counsel may serve a whole district."""
+    """Return the proposals under `paths` that lack a legality opinion, oldest first, for a counsel's task list.
+
+    Capped at `MOST`, since a counsel may serve a district. Excludes those in which `person_id` has an interest.
+    """
     if not paths:
         return []
     query = _to_judge(paths, person_id).where(~_given("legality"))
@@ -227,7 +234,7 @@ def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> li
 
 
 def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, datetime, Cycle]:
-    """Without those in which somebody is `interested` (``proposals.conditions``)."""
+    """Build the query for unassessed proposals under `paths`, excluding those in which `person_id` has an interest."""
     query = unassessed().where(in_or_below(SubjectRow.path, paths))
     return query if person_id is None else query.where(apart_from(person_id))
 
@@ -251,7 +258,10 @@ def _given(kind: str) -> Exists:
 
 
 def unassessed() -> Select[Proposal, datetime, Cycle]:
-    """Deliberating proposals without an opinion of every kind on their text; an infeasible one has no price."""
+    """Build the query for proposals under discussion whose current version lacks any of the three opinions.
+
+    This includes infeasible proposals, which need no price; callers filter those out.
+    """
     return (
         select(Proposal, ProposalVersion.made_at, Cycle)
         .join(SubjectRow, SubjectRow.id == Proposal.id)

@@ -1,4 +1,4 @@
-"""What an opinion must hold, what a price is made of, and what counts as assessed (P7, P10): pure."""
+"""Pure rules for opinions: their kinds, who may give them, and when a proposal counts as assessed (P7, P10)."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ CAPACITIES = {
     "expert": N_("专家或专业单位"),
     "quoted": N_("议事会委托报价的单位"),
 }
-"""Who gave an opinion; the last only when the officer's was overdue."""
+"""Capacities in which an opinion is given. ``quoted`` is allowed only when the officer's opinion is overdue."""
 COUNSELS = ("legality",)
-"""The community's legal counsel gives these alone, in their own name."""
+"""The only kinds of opinion that the community's legal counsel may give, in their own name."""
 RECORDED = ("officer", "counsel", "expert")
 VERDICTS = {
     ("legality", True): N_("合法"),
@@ -58,17 +58,17 @@ NOT_FEASIBLE = Refusal(
 
 
 def gives_all(who: Actor, path: str) -> bool:
-    """Whether they give every kind of opinion, and may name who gave it; else they are the legal counsel."""
+    """Return whether `who` is an officer for `path`, who may record every kind of opinion, unlike a legal counsel."""
     return who.holds(frozenset({"officer"}), path)
 
 
 def total(items: Iterable[Item]) -> Money:
-    """What the items come to: the price is never typed."""
+    """Return the sum of the line items' amounts. A price is always computed this way, never entered directly."""
     return Money.sum(item.amount for item in items)
 
 
 def quantity(thousandths: int) -> str:
-    """As people write it: 12, 2.5."""
+    """Format a quantity given in thousandths without trailing zeros, such as ``12`` or ``2.5``."""
     return (
         f"{Decimal(thousandths) / 1000:f}".rstrip("0").rstrip(".")
         if thousandths % 1000
@@ -77,9 +77,10 @@ def quantity(thousandths: int) -> str:
 
 
 def assessed(version: int, feasible: bool | None, price: Money | None, *, quoted: bool) -> Assessed | None:
-    """What the opinions on a version come to: infeasible, or a price; None: something is still missing (P7).
+    """Combine a version's opinions into an `Assessed`, or return None if one is still missing (P7).
 
-    A quotation the council commissioned, the opinion being overdue, stands for both.
+    An infeasible proposal needs no price. A commissioned quotation (`quoted`) stands in for both feasibility and
+    price.
     """
     if feasible is False:
         return Assessed(version, None)

@@ -1,4 +1,4 @@
-"""Professional opinions: what was given with what it rests on, and the forms of those who give them (P7)."""
+"""Pages for reading and giving professional opinions and commissioned quotations (P7)."""
 
 from __future__ import annotations
 
@@ -36,7 +36,9 @@ from micro_projects.web.preview import publish
 @bp.get("/proposals/<code>/opinion")
 @allow("deliberation.read")
 def opinions(code: str) -> Any:
-    """The three opinions, each with who gave it, on which version, and what it rests on."""
+    """Show a proposal's legality, feasibility and price opinions, with their authors, versions and supporting
+    material.
+    """
     actor = get_actor_or_none()
     sheet = proposal_pages.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     p = sheet.proposal
@@ -65,7 +67,7 @@ def opinions(code: str) -> Any:
 
 
 def _given_by(actor: Actor | None, p: Proposal) -> dict[str, bool]:
-    """Which kinds somebody may give now; the legal counsel one."""
+    """Return, for each kind of opinion, whether the actor may give it on this proposal now."""
     if actor is None or not may(actor, "deliberation.opinion", p.place_id, p.path):
         return dict.fromkeys(opinion_rules.KINDS, False)
     every = opinion_rules.gives_all(actor, p.path)
@@ -73,7 +75,7 @@ def _given_by(actor: Actor | None, p: Proposal) -> dict[str, bool]:
 
 
 def _open(p: Proposal) -> dict[str, bool]:
-    """Which kinds may be given now."""
+    """Return, for each kind of opinion, whether the proposal's state allows it now."""
     speaking = rules.may_speak(p.state)
     return {kind: speaking or (kind == "legality" and p.state == "advanced") for kind in opinion_rules.KINDS}
 
@@ -81,13 +83,13 @@ def _open(p: Proposal) -> dict[str, bool]:
 @bp.get("/proposals/<code>/opinion/<opinion_kind>")
 @allow("deliberation.opinion")
 def opinion(code: str, opinion_kind: str) -> Any:
-    """The officer's form of one opinion, with the text it is about."""
+    """Show the form for one kind of opinion, with the proposal's text."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     return _opinion_page(code, opinion_kind, _form(opinion_kind, proposals.by_code(code)))
 
 
 def _form(kind: str, proposal: Proposal) -> Any:
-    """The form of a kind; the legal counsel is not asked who gives it."""
+    """Return the form for a kind of opinion, without the author fields if the user is a legal counsel."""
     form = FORMS[kind]()
     if not opinion_rules.gives_all(get_actor(), proposal.path):
         require(kind in opinion_rules.COUNSELS, opinion_rules.NOT_COUNSELS)
@@ -98,7 +100,7 @@ def _form(kind: str, proposal: Proposal) -> Any:
 @bp.post("/proposals/<code>/opinion/<opinion_kind>")
 @allow("deliberation.opinion")
 def opinion_post(code: str, opinion_kind: str) -> Any:
-    """Give or record an opinion on the version in force (P7)."""
+    """Submit an opinion on a proposal's current version (P7)."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     proposal = proposals.by_code(code)
     form = _form(opinion_kind, proposal)
@@ -147,7 +149,7 @@ def _opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/quotation")
 @allow("deliberation.quotation")
 def quotation(code: str) -> Any:
-    """The convener's form for a commissioned quotation."""
+    """Show the moderator's form for recording a commissioned quotation."""
     return _quotation_page(code, QuotationForm())
 
 

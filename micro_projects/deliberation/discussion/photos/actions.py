@@ -1,4 +1,4 @@
-"""Keeping the photo that came with what somebody said."""
+"""Store the photo attached to a comment or question."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ ALT = "照片"  # zh only
 def put_beside(
     by: Actor, proposal: Proposal, kind: str, said_id: int, photo: Prepared | None, now: datetime
 ) -> None:
-    """Within the act that says it. The words beside it are read for it, as long as they are shown: no copy is kept."""
+    """Attach a photo, if given, to a comment or question in the caller's transaction.
+
+    The alt text is generic, so that no copy of the contribution's text survives if it is hidden.
+    """
     if photo is None:
         return
     file = attach_file(by, photo, proposal.ref, proposal.place_id, proposal.path, ALT, now, public=False)

@@ -1,4 +1,4 @@
-"""Which photo stands beside which comment or question."""
+"""The table linking photos to comments and questions."""
 
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
@@ -8,14 +8,17 @@ from micro_projects.extensions import Base
 
 
 class SaidPhoto(Base):
-    """The one photo of what was said; hidden words hide it (`views.py`), so its file is never public by itself."""
+    """The photo of a comment or question.
+
+    Its file is private and served by `views.py`, so that hiding applies to it.
+    """
 
     __tablename__ = "said_photo"
     __table_args__ = (CheckConstraint("kind IN ('comment','question')", name="kind"),)
 
     kind: Mapped[str] = mapped_column(primary_key=True)
     said_id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    """The comment or question."""
+    """Id of the comment or question."""
     file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), unique=True)
 
 

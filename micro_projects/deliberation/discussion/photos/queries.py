@@ -1,4 +1,4 @@
-"""Reading the photos beside what was said."""
+"""Queries on photos attached to comments and questions."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from micro_projects.kernel.actor import Actor
 
 
 def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str, int], File]:
-    """By kind and id: one statement."""
+    """Return the photos of these comment and question ids, keyed by (kind, id)."""
     return {(kind, said): file for kind, said, file in db.session.execute(*_beside(comments, questions))}
 
 
@@ -29,18 +29,18 @@ def _beside(comments: Sequence[int], questions: Sequence[int]) -> Select[str, in
 
 
 def of(kind: str, said_id: int) -> File | None:
-    """The photo of one comment or question (call ``photo_of``)."""
+    """Return the photo of a comment or question, or None; implements the `get_contribution_photo` hook."""
     query = select(File).join(SaidPhoto, SaidPhoto.file_id == File.id)
     return db.session.scalar(query.where(SaidPhoto.kind == kind, SaidPhoto.said_id == said_id))
 
 
 def is_authors(by: Actor, file: File) -> bool | None:
-    """Whether a photo stands beside a comment or question of theirs; None of any other file (call ``owns_file``)."""
+    """Return whether `by` wrote the comment or question that `file` is attached to; None if it belongs to neither."""
     beside = (SaidPhoto.kind == Contribution.kind, SaidPhoto.said_id == Contribution.said_id)
     query = select(Contribution.author_id == by.person_id).where(*beside, SaidPhoto.file_id == file.id)
     return db.session.scalar(query)
 
 
 def only_for(kind: str) -> ColumnElement[int]:
-    """The photo of hidden words is their author's alone (call ``file_only_for``)."""
+    """Build a subquery for the only person who may read a `File` attached to a hidden contribution: its author."""
     return author_if_hidden(kind, SaidPhoto.said_id, SaidPhoto.kind == kind, SaidPhoto.file_id == File.id)

@@ -1,4 +1,4 @@
-"""Serving such a photo, for as long as the words beside it are shown."""
+"""Route that serves the photos of comments and questions."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.web.context import get_actor_or_none
 @bp.get("/said/<token>/photo/<int:width>")
 @allow("deliberation.read")
 def said_photo(token: str, width: int) -> Any:
-    """One of its widths; of hidden words for their author only."""
+    """Serve a comment's or question's photo at one of the stored widths. If hidden, only its author gets it."""
     said = require_found(conduct.contributed(token), file_rules.NO_FILE)
     own = (actor := get_actor_or_none()) is not None and actor.person_id == said.author_id
     require(own or not conduct.hidden(said.kind, [said.said_id]), file_rules.NO_FILE)

@@ -1,4 +1,4 @@
-"""P7: questions to a role or to the author, their one answer, and what the clock says when there is none."""
+"""Commands to ask and answer questions about a proposal, and to chase missing answers (P7)."""
 
 from __future__ import annotations
 
@@ -55,7 +55,10 @@ def ask(
     entry: RollEntry | None = None,
     photo: Prepared | None = None,
 ) -> Question:
-    """Put a question to a role or the author; until it is answered it stands as unanswered, for all to see."""
+    """Post and return a public question to a role or the proposal's author, and notify those who must answer.
+
+    A community worker passes a resident's roll `entry` to ask on their behalf.
+    """
     permit(by, "deliberation.ask", proposal.place_id, proposal.path)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     words = clean_contribution(words, comment_rules.LONGEST)
@@ -63,7 +66,7 @@ def ask(
     speaker = speaker_of(by, proposal, entry)
     require(to_role != own_rules.AUTHOR or speaker != proposal.author_id, own_rules.OWN_PROPOSAL)
     pack = proposals.cycle_of(proposal).pack
-    if entry is None:  # nobody who comes to the counter with a question is sent away
+    if entry is None:  # questions at the service counter are not rate-limited
         conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack)
     row = Question(
         token=secrets.token_urlsafe(9),
@@ -86,7 +89,7 @@ def ask(
 
 
 def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: datetime) -> None:
-    """Answer a question, once, publicly; late answers are taken after deliberation as well."""
+    """Post the single public answer to a question and notify the asker. Accepted even after discussion has ended."""
     permit(by, "deliberation.answer", proposal.place_id, proposal.path)
     require(may_answer(by, question.to_role, proposal), own_rules.NOT_ASKED)
     require(not queries.is_answered(question.id), own_rules.ALREADY_ANSWERED)
@@ -102,20 +105,23 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
 
 
 def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
-    """Whether it is somebody's to answer: the role's, or the author's (a worker may enter the author's answer)."""
+    """Return whether `by` may answer a question addressed to `to_role`.
+
+    A community worker may answer for the author.
+    """
     if to_role == own_rules.AUTHOR:
         return by.person_id == proposal.author_id or is_worker(by, proposal.path)
     return by.holds(frozenset({to_role}), proposal.path)
 
 
 def remind(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
-    """The deadline comes near: word to those who owe the answer. The clock."""
+    """Remind those who must answer a question that its deadline is near; run by the scheduler."""
     permit(by, "deliberation.remind", proposal.place_id, proposal.path)
     notifications.asked(_owing(question, proposal, now), notifications.ANSWER_SOON, proposal, question, now)
 
 
 def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
-    """No answer in time: disclosed once, with who owes it. The clock."""
+    """Publish that a question was not answered in time and notify those responsible; run by the scheduler."""
     permit(by, "deliberation.note_unanswered", proposal.place_id, proposal.path)
     journal.write_audit_entry(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
     notifications.asked(_owing(question, proposal, now), notifications.ANSWER_LATE, proposal, question, now)

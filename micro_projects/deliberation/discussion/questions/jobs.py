@@ -1,4 +1,4 @@
-"""What the clock does about questions: reminds those who owe an answer, and discloses once that there is none."""
+"""Scheduled jobs for questions: send a reminder, and publish a missed deadline once."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from micro_projects.proposals.proposal.queries import done_keys
 SOON = "deliberation.answer_soon"
 LATE = "deliberation.answer_late"
 LAST_DAY = timedelta(days=1)
-"""A deadline is 24:00 of a working day: that day."""
+"""Deadlines fall at the end of a working day, so the reminder is due when that day begins."""
 
 
 def near(now: datetime) -> Iterator[Due]:
-    """Questions whose last working day has begun; each once."""
+    """Yield a job, once, for each unanswered question whose last day for an answer has begun."""
     waiting = queries.waiting()
     done = done_keys(SOON) if waiting else set()
     for question_id, asked, due_at in waiting:
@@ -31,12 +31,12 @@ def near(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Write to whoever owes one."""
+    """Send the reminder for the question named by `due`."""
     actions.remind(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Questions without an answer in time; each once."""
+    """Yield a job, once, for each unanswered question that is past its deadline."""
     waiting = queries.waiting()
     done = done_keys(LATE) if waiting else set()
     for question_id, _, due_at in waiting:
@@ -45,13 +45,13 @@ def over(now: datetime) -> Iterator[Due]:
 
 
 def note_late(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Publish that the question named by `due` is overdue, unless it has since been answered or hidden."""
     require_due(not queries.is_answered(int(due.key)) and not queries.is_hidden(int(due.key)))
     actions.note_unanswered(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 
 _SHOWN_AGAIN = moved_lately(WordsReview)
-"""Deadlines are midnights, a day ahead at least: within an hour only a question that was hidden can become due."""
+"""Deadlines are midnights at least a day ahead, so within an hour only a restored question can become due."""
 JOBS = (
     Job(SOON, near, remind, among=Question.due_at <= NOW + LAST_DAY, turns_on=_SHOWN_AGAIN),
     Job(LATE, over, note_late, among=Question.due_at <= NOW, turns_on=_SHOWN_AGAIN),

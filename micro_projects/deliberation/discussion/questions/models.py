@@ -1,4 +1,4 @@
-"""Questions put to a role or to the proposal's author, with their deadline, and the one answer each."""
+"""Tables for questions about proposals and their answers."""
 
 from datetime import datetime
 
@@ -11,7 +11,7 @@ from micro_projects.extensions import Base
 
 
 class Question(Base):
-    """A question (提问); without an answer it stands as unanswered, with its days, and after `answer_by` as late."""
+    """A question (提问) about a proposal. It is shown as unanswered until answered, and as late after `answer_by`."""
 
     __tablename__ = "question"
     __table_args__ = (
@@ -23,15 +23,15 @@ class Question(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token: Mapped[str] = mapped_column(unique=True)
-    """For addresses; random."""
+    """Random identifier used in URLs."""
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     to_role: Mapped[str]
-    """``author``: whoever made the proposal."""
+    """The role that must answer; ``author`` means the proposal's author."""
     text: Mapped[str]
     at: Mapped[datetime]
     due_at: Mapped[datetime] = mapped_column(index=True)
-    """Until when it was to be answered when it was asked (the pack's ``answer_days``)."""
+    """The original deadline, from the cycle rules' ``answer_days``."""
     answer_by: Mapped[datetime] = column_property(
         func.coalesce(
             select(func.max(WordsReview.due_at))
@@ -43,7 +43,7 @@ class Question(Base):
             due_at,
         )
     )
-    """The deadline in force: hidden before `due_at` and shown again, it has its days anew."""
+    """The effective deadline. It restarts if the question was hidden before `due_at` and then restored."""
 
 
 class Answer(Base):

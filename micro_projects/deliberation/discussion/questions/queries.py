@@ -1,4 +1,4 @@
-"""Reading questions: of one proposal, of a cycle, what is due, and what conduct asks."""
+"""Queries on questions: by proposal, by cycle, awaiting an answer, and for moderation."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 MOST = 100
-"""On a proposal's page; its cycle's list has all."""
+"""Maximum questions on a proposal's page. The cycle's list shows all of them."""
 
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """A question with who asked, and its answer with who gave it, if there is one."""
+    """A question prepared for display, with the asker's name and any answer and answerer's name."""
 
     question: Question
     proposal: Proposal
@@ -44,22 +44,22 @@ class Asked:
     answer: Answer | None
     answered_by: str | None
     token: str = ""
-    """For the address of a report."""
+    """Token for the URL at which the question can be reported."""
     hidden: Hidden | None = None
     readable: bool = True
-    """Whether whoever looks may read it: hidden questions only by who asked."""
+    """Whether the viewer may read the text. Only its author may read a hidden question."""
 
     def waited(self, now: datetime) -> int:
-        """Whole days it has been waiting."""
+        """Return the number of full days since the question was asked."""
         return days_since(self.question.at, now)
 
     def late(self, now: datetime) -> int:
-        """Days it is (or was answered) late; 0 in time."""
+        """Return how many days late the answer is or was; 0 if on time."""
         return days_late(self.question.answer_by, self.answer.at if self.answer else now)
 
 
 def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list[Asked]:
-    """A proposal's questions, unanswered first, oldest first: two statements."""
+    """Return a proposal's questions, unanswered first and then oldest first. `viewer` is the reader's person id."""
     return _standing([Asked(*row) for row in db.session.execute(*_of_proposal(proposal_id, limit))], viewer)
 
 
@@ -70,7 +70,9 @@ def _of_proposal(proposal_id: int, limit: int) -> Executable:
 
 
 def of_cycle(cycle_id: int, after: int, limit: int, viewer: int | None, *, unanswered: bool) -> list[Asked]:
-    """A cycle's questions: unanswered ones by themselves, longest waiting first, else all of them: two statements."""
+    """Return a page of a cycle's questions after the id `after`, oldest first; with `unanswered`, only visible open
+    ones.
+    """
     query = _asked().join(SubjectRow, SubjectRow.id == Proposal.id).where(SubjectRow.cycle_id == cycle_id)
     query = query.where(Question.id > after)
     if unanswered:
@@ -107,7 +109,7 @@ def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
 
 
 def question(token: str) -> tuple[Question, Proposal]:
-    """The question of an address, with its proposal; refused (404) when there is none."""
+    """Return the question with this URL token and its proposal. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.execute(*_select_question(token)).first(), NO_QUESTION)
     return row[0], row[1]
 
@@ -119,23 +121,23 @@ def _select_question(token: str) -> Select[Question, Proposal]:
 
 
 def by_id(question_id: int) -> tuple[Question, Proposal]:
-    """The same by id, for the clock."""
+    """Return the question with this primary key, which must exist, and its proposal."""
     question = db.session.get_one(Question, question_id)
     return question, db.session.get_one(Proposal, question.proposal_id)
 
 
 def is_answered(question_id: int) -> bool:
-    """Whether a question has its answer."""
+    """Return whether the question has been answered."""
     return db.session.get(Answer, question_id) is not None
 
 
 def is_hidden(question_id: int) -> bool:
-    """Whether a question is hidden."""
+    """Return whether moderation has hidden the question."""
     return bool(conduct.hidden("question", [question_id]))
 
 
 def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
-    """Unanswered questions that are somebody's to answer, as a role or as the author, with the proposal's title."""
+    """Return up to `most` (question, proposal title) pairs that the actor must answer, earliest deadline first."""
     if not (actor.rolls or actor.paths(*OFFICES_ASKED)):
         return []
     return [(row[0], row[1]) for row in db.session.execute(*_owed_by(actor, most))]
@@ -162,7 +164,7 @@ def _owed_by(actor: Actor, most: int) -> Executable:
 
 
 def waiting() -> list[tuple[int, datetime, datetime]]:
-    """Unanswered questions that are not hidden: id, asked, due. For the clock."""
+    """Return (id, time asked, deadline) for every visible unanswered question, earliest deadline first."""
     return [(row[0], row[1], row[2]) for row in db.session.execute(*_waiting())]
 
 
@@ -177,7 +179,7 @@ def _waiting() -> Executable:
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Questions as conduct speaks of them (call ``said``): one statement."""
+    """Return each question's author, text and location, keyed by id; implements the `get_contributions` hook."""
     query = select(Question, SubjectRow).join(SubjectRow, SubjectRow.id == Question.proposal_id)
     return {
         q.id: ContributionText(q.author_id, q.text, f"/proposals/{at.code}/discussion", at.place_id, at.path)

@@ -1,4 +1,4 @@
-"""Whom a question may be put to, and how late an answer is: pure."""
+"""Pure rules for questions: who can be asked, and how lateness is counted."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ ROLES_ASKED = {
     "committee": N_("社区党委 · 居委会"),
     AUTHOR: N_("提案人"),
 }
-"""Whom a question may be put to."""
+"""Roles to which a question can be addressed, with labels."""
 ASKING = {
     "worker": N_("提问，请社区工作者答复"),
     "officer": N_("提问，请街道专员答复"),
@@ -36,10 +36,10 @@ QUESTION_HIDDEN = Refusal(
 
 
 def days_since(then: datetime, now: datetime) -> int:
-    """Whole days since an instant; 0 before it."""
+    """Return the number of full days from `then` to `now`, never negative."""
     return max((now - then).days, 0)
 
 
 def days_late(due_at: datetime, at: datetime) -> int:
-    """How many days late something is, each one begun counted; 0 in time."""
+    """Return how many days `at` is past the deadline, rounded up and at least 1; 0 if it is before the deadline."""
     return 0 if at < due_at else -((due_at - at) // timedelta(days=1)) or 1

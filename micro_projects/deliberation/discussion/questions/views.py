@@ -1,4 +1,4 @@
-"""Asking as programs do, answering, and the list of what is not answered yet."""
+"""Pages for answering and listing questions, and the question-only endpoint for API clients."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.web.transactions import begin_write
 @bp.post("/proposals/<code>/questions")
 @allow("deliberation.ask")
 def ask(code: str) -> Any:
-    """Ask, as programs know it: a role and the question."""
+    """Post a question from ``to_role`` and ``question`` fields, by converting them to the combined comment form."""
     asked = QuestionForm()
     sent = {"stance": f"{ASKING}{asked.to_role.data or '?'}", "text": asked.question.data or ""}
     sent |= {"resident": asked.resident.data or "", "csrf_token": request.form.get("csrf_token", "")}
@@ -39,14 +39,14 @@ def ask(code: str) -> Any:
 @bp.get("/questions/<token>/answer")
 @allow("deliberation.answer")
 def answer(token: str) -> Any:
-    """The form of the one answer."""
+    """Show the form for answering a question."""
     return _answer_page(token, AnswerForm())
 
 
 @bp.post("/questions/<token>/answer")
 @allow("deliberation.answer")
 def answer_post(token: str) -> Any:
-    """Answer a question, publicly."""
+    """Submit the public answer to a question."""
     form, (question, proposal) = AnswerForm(), queries.question(token)
     return handle_form(
         form,
@@ -78,7 +78,7 @@ def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
 @bp.get("/c/<place>/<int:year>/questions")
 @allow("deliberation.read")
 def questions(place: str, year: int) -> Any:
-    """A cycle's questions, first those that nobody has answered."""
+    """Show a cycle's unanswered questions, or all of them with ``?show=all``."""
     actor, cycle = get_actor_or_none(), cycles.cycle(place, year)
     everything = request.args.get("show") == "all"
     viewer = actor.person_id if actor else None

@@ -1,4 +1,4 @@
-"""P7: amending one's own text as a new version, and merging by agreement of all authors."""
+"""Commands to amend a proposal and to merge proposals by agreement of their authors (P7)."""
 
 from __future__ import annotations
 
@@ -29,14 +29,17 @@ from micro_projects.web.access import permit
 
 
 def may_amend(proposal: Proposal) -> bool:
-    """Whether the text may change: deliberated, or screened in with a new version owed after an objection."""
+    """Return whether a proposal can be amended: it is under discussion, or owes a new version after an objection."""
     if proposal.state == "screened_in":
         return proposals.rerun_pending(proposal.id)
     return rules.may_speak(proposal.state)
 
 
 def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
-    """The author writes the next version; the old one and what was said of it stay (P7)."""
+    """Add a new version of a proposal's text for its author. Earlier versions and their comments are retained (P7).
+
+    Raises `Refused` if the text is unchanged or the council is voting on the proposal.
+    """
     permit(by, "deliberation.amend", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(may_amend(proposal), rules.NOT_DELIBERATING)
@@ -54,7 +57,11 @@ def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
 def offer_merge(
     by: Actor, survivor: Proposal, others: Sequence[Proposal], words: Text, now: datetime
 ) -> Merge:
-    """An author proposes to make one of several, with the joint text; the offerer's own consent is given."""
+    """Create and return an offer to merge `others` into `survivor` under the joint text `words`.
+
+    The offering author's consent is implied and the other authors are notified. If one author owns all the
+    proposals, they are merged at once.
+    """
     permit(by, "deliberation.merge", survivor.place_id, survivor.path)
     behalf = require_author(by, survivor)
     parts = [survivor, *others]
@@ -103,7 +110,10 @@ def offer_merge(
 def answer_merge(
     by: Actor, offer: Merge, proposal: Proposal, agreed: bool, now: datetime, *, reason: str = ""
 ) -> None:
-    """An author agrees, or declines with a reason; the last agreement makes them one, a refusal ends the offer."""
+    """Record an author's answer to a merge offer.
+
+    The last agreement performs the merge. Declining requires a reason and ends the offer.
+    """
     permit(by, "deliberation.answer_merge", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(offer.outcome == "open", rules.MERGE_CLOSED)
@@ -149,7 +159,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
 
 
 def _require_free(proposal: Proposal, now: datetime) -> None:
-    """What is merged away would be beyond an objection's reach: not while one is open, or can still be made."""
+    """Raise `Refused` if an objection to the proposal is open or still possible, since merging it would evade that."""
     held = sum(notices.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
     require(not held, HELD, open=held)
     if opinion_queries.held(proposal):
@@ -157,13 +167,13 @@ def _require_free(proposal: Proposal, now: datetime) -> None:
 
 
 def _fresh(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
-    """Whether every proposal is still deliberated, as it was when the joint text was offered."""
+    """Return whether every proposal in a merge offer is still under discussion, unchanged and owing no new version."""
     same = all(p.state == "deliberating" and p.version == m.version for m, p, _ in parts)
     return same and not any(proposals.rerun_pending(p.id) for _, p, _ in parts)
 
 
 def _join_seconds(survivor: Proposal, merged: Sequence[Proposal], now: datetime) -> None:
-    """Who seconded a proposal that is merged seconds the joint one: once each, its author left out."""
+    """Add the merged proposals' supporters to the surviving proposal, without duplicates or its own author."""
     entries = {e for p in merged for e in seconding_queries.seconding_entries(p.id, survivor.place_id)}
     entries -= set(seconding_queries.seconding_entries(survivor.id, survivor.place_id))
     own = proposals.entry_of(survivor.author_id, survivor.place_id)
@@ -174,7 +184,7 @@ def _join_seconds(survivor: Proposal, merged: Sequence[Proposal], now: datetime)
 
 
 def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
-    """The clock ends an offer whose time is over, or of which a proposal was changed, withdrawn or decided."""
+    """End a merge offer that has expired or whose proposals have changed; run by the scheduler."""
     survivor = proposals.by_id(offer.survivor_id)
     permit(by, "deliberation.end_merge", survivor.place_id, survivor.path)
     require(offer.outcome == "open", rules.MERGE_CLOSED)
@@ -194,5 +204,5 @@ def _end(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
 
 
 def words_of(offer: Merge) -> Text:
-    """The joint text."""
+    """Return a merge offer's joint text."""
     return offer.words

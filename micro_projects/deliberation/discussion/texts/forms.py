@@ -1,4 +1,4 @@
-"""An author's answer to an offer to merge: shape only."""
+"""The form for an author's answer to a merge offer."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ LONGEST = 500
 
 
 class AnswerMergeForm(Form):
-    """For one of the proposals."""
+    """Form for agreeing to or declining a merge offer, for one of its proposals."""
 
     proposal = HiddenField()
     reason = TextAreaField(
@@ -20,4 +20,4 @@ class AnswerMergeForm(Form):
         description=_l("不同意时要写，会公开。同意的不用写。"),
     )
     agreed = HiddenField()
-    """``yes`` or ``no``: the button pressed."""
+    """``yes`` or ``no``, from the button that was clicked."""

@@ -1,4 +1,4 @@
-"""Amending one's own text and merging by agreement (P7)."""
+"""Pages for amending and merging proposals (P7)."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from micro_projects.web.preview import publish
 @bp.get("/proposals/<code>/amend")
 @allow("deliberation.amend")
 def amend(code: str) -> Any:
-    """The text in force, to be written anew."""
+    """Show the amendment form, prefilled with the proposal's current text."""
     sheet = proposal_pages.load_proposal_page(code)
     form = AmendForm()
     fill_from(form, proposals.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
@@ -44,7 +44,7 @@ def amend(code: str) -> Any:
 @bp.post("/proposals/<code>/amend")
 @allow("deliberation.amend")
 def amend_post(code: str) -> Any:
-    """Publish the next version (P7)."""
+    """Publish a new version of a proposal's text (P7)."""
     form, proposal = AmendForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
         return _amend_page(form, code), 422
@@ -79,7 +79,7 @@ def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/merge")
 @allow("deliberation.merge")
 def offering(code: str) -> Any:
-    """The joint text to begin from."""
+    """Show the merge offer form, with the proposal's current text as the draft of the joint text."""
     sheet = proposal_pages.load_proposal_page(code)
     form = MergeForm()
     fill_from(form, proposals.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
@@ -89,7 +89,7 @@ def offering(code: str) -> Any:
 @bp.post("/proposals/<code>/merge")
 @allow("deliberation.merge")
 def offer(code: str) -> Any:
-    """Propose a merge to the other authors (P7)."""
+    """Submit an offer to merge proposals, for the other authors to answer (P7)."""
     form, proposal = MergeForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
         return _offer_page(form, proposal_pages.load_proposal_page(code)), 422
@@ -126,14 +126,14 @@ def _offer_page(form: MergeForm, sheet: proposal_pages.ProposalPage, extra: Any 
 @bp.get("/merges/<token>")
 @allow("deliberation.read")
 def merge(token: str) -> Any:
-    """A merge: the joint text against the survivor's, and who agreed."""
+    """Show a merge offer: the joint text compared with each proposal, and the authors' answers."""
     return _merge_page(token)
 
 
 @bp.post("/merges/<token>")
 @allow("deliberation.answer_merge")
 def merge_post(token: str) -> Any:
-    """Agree or decline (P7)."""
+    """Submit an author's agreement to, or refusal of, a merge offer (P7)."""
     form, offer = AnswerMergeForm(), queries.merge(token)
     proposal = proposals.by_code(form.proposal.data or "")
 
@@ -164,7 +164,7 @@ def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
         if actor and m.agreed is None and (p.author_id == actor.person_id or is_worker(actor, p.path))
     ]
     differences = [(p, field_changes(without(texts[p.id].words, gone), joint)) for _, p, _ in parts]
-    differences.sort(key=lambda one: one[0] not in mine)  # one's own first
+    differences.sort(key=lambda one: one[0] not in mine)  # the viewer's own proposals first
     return render_template(
         "deliberation/discussion/texts/merge.html",
         offer=offer,

@@ -1,1 +1,4 @@
-"""Site visits."""
+"""Site visits (现场踏勘) for a proposal: planning, sign-up, and a published report with photos.
+
+Start with `actions.py`; `rules.py` derives a visit's state.
+"""

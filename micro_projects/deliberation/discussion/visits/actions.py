@@ -1,4 +1,4 @@
-"""Site visits: planned, joined by anybody on the roll, called off, or reported and disclosed."""
+"""Commands to plan, join, leave, cancel and report site visits."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ REPORTED = N_("提案%(code)s《%(title)s》已经现场踏勘：%(came)d人参�
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What is announced of a visit."""
+    """Input for announcing a site visit."""
 
     starts_at: datetime
     meeting: str
@@ -50,19 +50,19 @@ class Plan:
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """What is reported of a visit."""
+    """Input for a site visit's report."""
 
     text: str
     came: Collection[int]
-    """Of those who had signed up, who came."""
+    """Person ids of those who signed up and attended."""
     others: Sequence[str] = ()
-    """Who else took part, by name."""
+    """Names of other participants."""
     photos: Sequence[tuple[Prepared, str]] = ()
-    """Each with its words."""
+    """Prepared photos, each with its alt text."""
 
 
 def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
-    """Announce a visit while the proposal is deliberated; those it concerns are told."""
+    """Announce and return a future site visit for a proposal under discussion, and notify the author."""
     permit(by, "deliberation.plan_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
@@ -92,7 +92,7 @@ def plan(by: Actor, proposal: Proposal, what: Plan, now: datetime) -> SiteVisit:
 def join(
     by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime, *, entry: RollEntry | None = None
 ) -> None:
-    """Sign up to come along: anybody on the roll; at the counter a worker for a resident."""
+    """Sign a resident up for an upcoming site visit. A community worker passes `entry` to act on their behalf."""
     permit(by, "deliberation.join_visit", proposal.place_id, proposal.path)
     who = speaker_of(by, proposal, entry)
     _require_coming(visit, now)
@@ -105,7 +105,7 @@ def join(
 
 
 def leave(by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime) -> None:
-    """Not come after all."""
+    """Withdraw `by`'s sign-up for a site visit that has not started."""
     permit(by, "deliberation.leave_visit", proposal.place_id, proposal.path)
     _require_coming(visit, now)
     row = queries.joined(visit.id, by.id)
@@ -117,7 +117,7 @@ def leave(by: Actor, visit: SiteVisit, proposal: Proposal, now: datetime) -> Non
 
 
 def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: datetime) -> None:
-    """Call it off, or say that it did not take place; with a reason, and word to the author and who would come."""
+    """Cancel an unreported site visit, before or after its date, and notify the author and those signed up."""
     permit(by, "deliberation.cancel_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     _require_open(visit)
@@ -132,7 +132,7 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
 
 
 def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: datetime) -> None:
-    """Say who took part and what was found, with photos; once, disclosed."""
+    """Record and publish a site visit's participants, findings and photos. Allowed once, after its start time."""
     permit(by, "deliberation.report_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
     _require_open(visit)

@@ -1,4 +1,4 @@
-"""Forms of site visits: shape only."""
+"""Forms for site visits. They validate input format only."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.forms import Form, at_most, required, to_half_width
 
 
 class PlanForm(Form):
-    """When, where, with whom."""
+    """Form for planning a site visit."""
 
     starts_at = DateTimeLocalField(
         _l("踏勘日期和时间"),
@@ -38,13 +38,13 @@ class PlanForm(Form):
     )
 
     def when(self) -> datetime:
-        """The instant, in the community's zone."""
+        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
 
 class JoinForm(Form):
-    """Coming along, entered at the counter."""
+    """Form with which a community worker signs a resident up for a site visit."""
 
     resident = StringField(
         _l("代哪位居民报名"),
@@ -55,7 +55,7 @@ class JoinForm(Form):
 
 
 class CancelForm(Form):
-    """Why not."""
+    """Form for cancelling a site visit."""
 
     reason = TextAreaField(
         _l("取消原因"), [required(), at_most(300)], description=_l("会公开，报了名的人会收到通知。")
@@ -63,7 +63,7 @@ class CancelForm(Form):
 
 
 class ReportForm(Form):
-    """Who came, what was found, up to three photos."""
+    """Form for a site visit's report: participants, findings and up to three photos."""
 
     came = SelectMultipleField(
         _l("到场的报名者"),
@@ -98,14 +98,14 @@ class ReportForm(Form):
             del self.came
 
     def who_came(self) -> list[int]:
-        """Of those who had signed up."""
+        """Return the person ids of the signed-up people who were marked as attending."""
         return list(self.came.data or ()) if "came" in self else []
 
     def names(self) -> list[str]:
-        """The others, a line each."""
+        """Return the other participants' names, one per line entered."""
         return (self.others.data or "").splitlines()
 
     def photos(self) -> list[tuple[Any, str]]:
-        """Prepared photos with their words."""
+        """Return the uploaded photos as (prepared image, alt text) pairs."""
         pairs = ((self.photo1, self.alt1), (self.photo2, self.alt2), (self.photo3, self.alt3))
         return [(photo.prepared, alt.data) for photo, alt in pairs if photo.prepared]

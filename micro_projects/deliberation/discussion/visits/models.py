@@ -1,4 +1,4 @@
-"""Site visits (现场踏勘): planned, joined by anybody on the roll, then reported with photos, or called off."""
+"""Tables for site visits (现场踏勘): plans, sign-ups, reports and cancellations."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class SiteVisit(Base):
-    """A visit as it was announced. What became of it stands in `VisitReport` or `VisitCancelled`."""
+    """A site visit as announced. Its outcome is in `VisitReport` or `VisitCancelled`."""
 
     __tablename__ = "site_visit"
     __table_args__ = (
@@ -21,23 +21,23 @@ class SiteVisit(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token: Mapped[str] = mapped_column(unique=True)
-    """For addresses; random."""
+    """Random identifier used in URLs."""
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     starts_at: Mapped[datetime]
     meeting: Mapped[str]
-    """Where to meet."""
+    """The meeting point."""
     leader: Mapped[str]
-    """Who leads, by the name under which they are known."""
+    """Public name of the person leading the visit."""
     look_at: Mapped[str]
-    """What is to be looked at; may be empty."""
+    """What is to be inspected; may be empty."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     report_due_at: Mapped[datetime] = mapped_column(index=True)
-    """Until when it is to be said what was found."""
+    """Deadline for the visit's report."""
 
 
 class VisitJoin(Base):
-    """Somebody who wants to come along; may change their mind, once for each row."""
+    """A sign-up for a site visit. Withdrawing sets `left_at`; signing up again adds a new row."""
 
     __tablename__ = "site_visit_join"
     __table_args__ = (
@@ -59,7 +59,7 @@ class VisitJoin(Base):
 
 
 class VisitReport(Base):
-    """What was found; written once, after the visit, and disclosed."""
+    """The published findings of a site visit, written once."""
 
     __tablename__ = "site_visit_report"
     __table_args__ = (CheckConstraint("found <> ''", name="said"),)
@@ -69,11 +69,11 @@ class VisitReport(Base):
     at: Mapped[datetime]
     found: Mapped[str]
     count: Mapped[int]
-    """How many took part, the named and the others."""
+    """Number of participants, whether signed up or not."""
 
 
 class VisitPresent(Base):
-    """Who took part: somebody who had signed up, or somebody else by name."""
+    """A participant in a site visit: a person who signed up, or someone else identified by name."""
 
     __tablename__ = "site_visit_present"
     __table_args__ = (CheckConstraint("(person_id IS NULL) = (name <> '')", name="who"),)
@@ -85,7 +85,7 @@ class VisitPresent(Base):
 
 
 class VisitPhoto(Base):
-    """A photo taken on the visit; its words stand with the file."""
+    """A photo from a site visit. Its alt text is stored with the file."""
 
     __tablename__ = "site_visit_photo"
 
@@ -94,7 +94,7 @@ class VisitPhoto(Base):
 
 
 class VisitCancelled(Base):
-    """Why a visit does not take place (or did not)."""
+    """The cancellation of a site visit, with its reason."""
 
     __tablename__ = "site_visit_cancelled"
     __table_args__ = (CheckConstraint("reason <> ''", name="said"),)
@@ -117,7 +117,7 @@ never_deleted("site_visit_join")
 _VISIT = "SELECT 1 FROM site_visit v WHERE v.id = NEW.visit_id"
 _CANCELLED = "EXISTS (SELECT 1 FROM site_visit_cancelled c WHERE c.visit_id = NEW.visit_id)"
 _REPORTED = "EXISTS (SELECT 1 FROM site_visit_report r WHERE r.visit_id = NEW.visit_id)"
-# Nobody says what was found before anybody was there; a visit called off has no report, a reported one is not undone.
+# A report cannot precede the visit, and a visit cannot be both reported and cancelled.
 add_check_trigger(
     "site_visit_report_after",
     "site_visit_report",
@@ -140,7 +140,7 @@ add_check_trigger(
         "OR NEW.person_id <> OLD.person_id OR NEW.at <> OLD.at"
     ),
 )
-# A person is named as present only where they had said they would come.
+# Only someone who signed up can be recorded as a participant by person id.
 add_check_trigger(
     "site_visit_present_joined",
     "site_visit_present",
@@ -150,7 +150,7 @@ add_check_trigger(
         "WHERE j.visit_id = NEW.visit_id AND j.person_id = NEW.person_id)"
     ),
 )
-# A photo is one of the visit's own proposal, and public.
+# A visit photo must be a public file of the visit's own proposal.
 add_check_trigger(
     "site_visit_photo_of",
     "site_visit_photo",

@@ -1,4 +1,4 @@
-"""Reading site visits: a proposal's, each with who comes, who came, what was found; and what is owed."""
+"""Queries on site visits, their participants and outstanding reports."""
 
 from __future__ import annotations
 
@@ -33,22 +33,22 @@ from micro_projects.proposals.proposal.models import Proposal
 
 @dataclass(slots=True)
 class Visit:
-    """A visit as its page shows it."""
+    """A site visit prepared for display."""
 
     plan: SiteVisit
     planner: str
     report: VisitReport | None
     cancelled: VisitCancelled | None
     coming: list[tuple[int, str]] = field(default_factory=list)
-    """Who signed up: id and public name."""
+    """(person id, public name) of those signed up."""
     present: list[str] = field(default_factory=list)
     photos: list[File] = field(default_factory=list)
     led_by: str = ""
     seen: str = ""
-    """Of a report: these two and `present` without what was withheld from the log."""
+    """The report's findings. Like `led_by` and `present`, masked where the public log was redacted."""
 
     def state(self, now: datetime) -> str:
-        """Where it stands: a key of `rules.STATES`."""
+        """Return the visit's state at `now`, as a key of `rules.STATES`."""
         return visit_rules.state_of(
             self.plan.starts_at,
             self.plan.report_due_at,
@@ -58,12 +58,12 @@ class Visit:
         )
 
     def days_over(self, now: datetime) -> int:
-        """Days its report is late."""
+        """Return how many days the visit's report is overdue, rounded up."""
         return visit_rules.days_over(self.plan.report_due_at, now)
 
 
 def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
-    """A proposal's visits, newest first: four statements, however many there are."""
+    """Return a page of a proposal's site visits, newest first, in four queries. `after` is a cursor id, or 0."""
     rows = db.session.execute(*_select_of_proposal(proposal_id, after, newest=not after, limit=limit))
     shown = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
     _fill({one.plan.id: one for one in shown})
@@ -96,7 +96,8 @@ def _fill(shown: dict[int, Visit]) -> None:
         return
     for visit_id, person_id, name in db.session.execute(_joined(ids)):
         shown[visit_id].coming.append((person_id, name))
-    own = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)  # the first is who led it
+    # the first name is the leader's
+    own = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)
     named = func.coalesce(Person.public_name, VisitPresent.name)
     came = (
         select(VisitPresent.visit_id, _told(named, "person-", own, LogEntry.issued_at == VisitReport.at))
@@ -119,12 +120,14 @@ def _joined(ids: Sequence[int]) -> Any:
 
 
 def may_plan(by: Actor, proposal: Proposal) -> bool:
-    """Whether somebody arranges visits of a proposal: its author, worker, officer, convener."""
+    """Return whether `by` may manage a proposal's site visits: its author, a community worker, officer or
+    moderator.
+    """
     return by.person_id == proposal.author_id or by.holds(visit_rules.PLANNERS, proposal.path)
 
 
 def visit(token: str) -> tuple[SiteVisit, Proposal]:
-    """The visit of an address, with its proposal; refused (404) when there is none."""
+    """Return the site visit with this URL token and its proposal. Raises `Refused` (404) if there is none."""
     query = select(SiteVisit, Proposal).join(Proposal, Proposal.id == SiteVisit.proposal_id)
     row = require_found(
         db.session.execute(query.where(SiteVisit.token == token)).first(), visit_rules.NO_VISIT
@@ -133,19 +136,19 @@ def visit(token: str) -> tuple[SiteVisit, Proposal]:
 
 
 def outcome(visit_id: int) -> tuple[bool, bool]:
-    """Whether a visit is reported, whether it is cancelled."""
+    """Return (is reported, is cancelled) for a site visit."""
     return db.session.get(VisitReport, visit_id) is not None, db.session.get(
         VisitCancelled, visit_id
     ) is not None
 
 
 def coming(visit_id: int) -> dict[int, str]:
-    """Who signed up and did not withdraw: public names by id, first come first."""
+    """Return the public names of those signed up for a site visit, keyed by person id, in sign-up order."""
     return {row[1]: row[2] for row in db.session.execute(_joined([visit_id]))}
 
 
 def joined(visit_id: int, person_id: int) -> VisitJoin | None:
-    """Somebody's place on a visit, while they want to come."""
+    """Return a person's active sign-up for a site visit, or None."""
     query = select(VisitJoin).where(VisitJoin.visit_id == visit_id, VisitJoin.person_id == person_id)
     return db.session.scalar(query.where(VisitJoin.left_at.is_(None)))
 
@@ -157,12 +160,14 @@ def _open() -> ColumnElement[bool]:
 
 
 def open_visits() -> ColumnElement[bool]:
-    """Of `SiteVisit`: neither reported nor cancelled. For statements of other files."""
+    """Build the SQL condition that a `SiteVisit` is neither reported nor cancelled."""
     return _open()
 
 
 def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str]]:
-    """Visits whose report is somebody's to write, with the proposal's title: who planned it, a worker of the place."""
+    """Return up to `most` (visit, proposal title) pairs that the actor must report on, as planner or community
+    worker.
+    """
     return [(row[0], row[1]) for row in db.session.execute(*_owed_by(actor, now, most))]
 
 

@@ -1,4 +1,4 @@
-"""When a site visit stands where, and what may be done with it: pure."""
+"""Pure rules for site visits: states, limits and error messages."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from datetime import datetime, timedelta
 from micro_projects.kernel.refusal import N_, Refusal
 
 REPORT_DAYS = 5
-"""Working days after a visit until it is to be said what was found."""
+"""Working days allowed after a visit for its report."""
 LONGEST = 3000
 MOST_NAMED = 40
-"""How many may be named in one report beside those who had signed up."""
+"""Maximum participants that a report may name in addition to those who signed up."""
 PLANNERS = frozenset({"worker", "officer", "moderator"})
-"""Who may plan a visit, beside the proposal's author."""
+"""Roles that may plan a visit, in addition to the proposal's author."""
 
 COMING, OWED, OVERDUE, REPORTED, CANCELLED = "coming", "owed", "overdue", "reported", "cancelled"
 STATES = {
@@ -22,7 +22,7 @@ STATES = {
     REPORTED: (N_("已踏勘"), "done"),
     CANCELLED: (N_("已取消"), "ended"),
 }
-"""Of each state its word and its tone."""
+"""Label and display tone for each state."""
 
 NO_VISIT = Refusal("no_visit", N_("没有这次踏勘。"), N_("请从提案页查找。"), 404)
 NOT_PLANNER = Refusal(
@@ -55,7 +55,7 @@ TOO_MANY_NAMED = Refusal(
 def state_of(
     starts_at: datetime, report_due_at: datetime, reported: bool, cancelled: bool, now: datetime
 ) -> str:
-    """Where a visit stands."""
+    """Return a site visit's state at `now`: coming, owed (report pending), overdue, reported or cancelled."""
     if cancelled:
         return CANCELLED
     if reported:
@@ -66,5 +66,5 @@ def state_of(
 
 
 def days_over(report_due_at: datetime, now: datetime) -> int:
-    """How many days its report is late, each one begun counted."""
+    """Return how many days `now` is past a visit report's deadline, rounded up; not positive before it."""
     return -((report_due_at - now) // timedelta(days=1))

@@ -1,4 +1,4 @@
-"""A proposal's site visits: seeing them, planning one, coming along, saying what was found."""
+"""Pages for listing, planning, joining, cancelling and reporting site visits."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def _address(code: str) -> str:
 @bp.get("/proposals/<code>/visits")
 @allow("deliberation.read")
 def visits(code: str) -> Any:
-    """Every visit of a proposal: who goes when, what was found."""
+    """Show a proposal's site visits, with their participants and findings."""
     actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, proposal_rules.NO_PROPOSAL)
@@ -61,14 +61,14 @@ def visits(code: str) -> Any:
 @bp.get("/proposals/<code>/visits/new")
 @allow("deliberation.plan_visit")
 def new_visit(code: str) -> Any:
-    """The form of a visit."""
+    """Show the form for planning a site visit."""
     return _plan_page(code, PlanForm())
 
 
 @bp.post("/proposals/<code>/visits/new")
 @allow("deliberation.plan_visit")
 def plan_visit(code: str) -> Any:
-    """Announce one."""
+    """Announce a site visit from the submitted form."""
     form, proposal = PlanForm(), proposals.by_code(code)
 
     def do(at: datetime) -> None:
@@ -101,16 +101,16 @@ def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
 @bp.get("/visits/<token>/join")
 @allow("deliberation.join_visit")
 def joining_visit(token: str) -> Any:
-    """The counter's form: a worker signs a resident up."""
+    """Show the form with which a community worker signs a resident up for a site visit."""
     return _join_page(token, JoinForm())
 
 
 @bp.post("/visits/<token>/join")
 @allow("deliberation.join_visit")
 def join_visit(token: str) -> Any:
-    """Sign up; a worker for a resident."""
+    """Sign the current user, or a resident assisted by a community worker, up for a site visit."""
     (visit, proposal), form = queries.visit(token), JoinForm()
-    if "resident" not in request.form:  # the button of the list: for oneself
+    if "resident" not in request.form:  # the list's button signs up the current user
         with begin_write() as at:
             actions.join(get_actor(), visit, proposal, at)
         return redirect(_address(proposal.code), 303)
@@ -134,7 +134,7 @@ def _join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
 @bp.post("/visits/<token>/leave")
 @allow("deliberation.leave_visit")
 def leave_visit(token: str) -> Any:
-    """Not come after all."""
+    """Withdraw the current user's sign-up for a site visit."""
     visit, proposal = queries.visit(token)
     with begin_write() as at:
         actions.leave(get_actor(), visit, proposal, at)
@@ -144,14 +144,14 @@ def leave_visit(token: str) -> Any:
 @bp.get("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
 def cancelling_visit(token: str) -> Any:
-    """The form of a cancellation."""
+    """Show the form for cancelling a site visit."""
     return _own_page("deliberation/discussion/visits/visit_cancel.html", token, CancelForm())
 
 
 @bp.post("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
 def cancel_visit(token: str) -> Any:
-    """Call it off."""
+    """Cancel a site visit with the submitted reason."""
     forget_submissions()
     form = CancelForm()
     visit, proposal = queries.visit(token)
@@ -169,7 +169,7 @@ def cancel_visit(token: str) -> Any:
 @bp.get("/visits/<token>/report")
 @allow("deliberation.report_visit")
 def reporting_visit(token: str) -> Any:
-    """The form of what was found."""
+    """Show the form for a site visit's report."""
     visit, _ = queries.visit(token)
     return _own_page("deliberation/discussion/visits/visit_report.html", token, _report_form(visit))
 
@@ -177,7 +177,7 @@ def reporting_visit(token: str) -> Any:
 @bp.post("/visits/<token>/report")
 @allow("deliberation.report_visit")
 def report_visit(token: str) -> Any:
-    """Say what was found; photos are decoded before the act."""
+    """Submit a site visit's report. Photos are decoded before the write transaction begins."""
     visit, proposal = queries.visit(token)
     form = _report_form(visit)
 
