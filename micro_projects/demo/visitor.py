@@ -233,6 +233,7 @@ class _Reader(HTMLParser):
             self.heading.append(data)
 
     def _control(self, tag: str, at: dict[str, str], raw: dict[str, str | None]) -> None:
+        """Record an input or button, with its default value, on the current form."""
         name, kind = at.get("name", ""), at.get("type", "submit" if tag == "button" else "text")
         if not name:
             return
@@ -247,6 +248,7 @@ class _Reader(HTMLParser):
             self._set(name, at.get("value", ""), many=True)
 
     def _option(self, at: dict[str, str], selected: bool) -> None:
+        """Record an option of the current select, and its value if it is the default."""
         if self._select is None or self._form is None:
             return
         name, many = self._select
@@ -255,14 +257,17 @@ class _Reader(HTMLParser):
             self._set(name, at.get("value", ""), many=many)
 
     def _offer(self, name: str) -> None:
+        """Record that the current form has a field called `name`."""
         if self._form is not None:
             self._form.offered.add(name)
 
     def _choice(self, name: str, value: str) -> None:
+        """Record `value` as an allowed choice of field `name`."""
         if self._form is not None:
             self._form.choices.setdefault(name, []).append(value)
 
     def _set(self, name: str, value: str, *, many: bool = False) -> None:
+        """Set a field's value on the current form; with `many`, append to existing values."""
         if self._form is None or not name:
             return
         before = self._form.values.get(name)
@@ -273,4 +278,5 @@ class _Reader(HTMLParser):
 
 
 def _listed(value: Value) -> Iterator[str]:
+    """Yield the items of a list value, or the single value."""
     yield from value if isinstance(value, list) else [value]

@@ -1,4 +1,4 @@
-"""What supervisors do in the year: they visit, find something that holds a payment, and look back at the end."""
+"""Demo steps for supervisors: site visits, a finding that holds a payment, and final reports."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def visit(stage: Stage, work: Work) -> None:
-    """A supervisor goes and looks, unannounced."""
+    """Record an unannounced site visit by a supervisor."""
     page = stage.by(work.supervisors[-1]).submit(
         f"/projects/{work.code}/visits/new",
         visited_on=f"{stage.clock.at.astimezone(ZONE):%Y-%m-%d}",
@@ -21,7 +21,7 @@ def visit(stage: Stage, work: Work) -> None:
 
 
 def find(stage: Stage, work: Work) -> None:
-    """X7: a supervisor finds something, holds the next payment, is answered, looks again and is content."""
+    """Simulate a supervisor's finding that holds the next payment, its answer and its closure (X7)."""
     supervisor = stage.by(work.supervisors[-1])
     page = supervisor.submit(
         f"/findings/new/project/{work.code}",
@@ -39,7 +39,7 @@ def find(stage: Stage, work: Work) -> None:
 
 
 def report(stage: Stage, works: Sequence[Work]) -> None:
-    """One supervisor of each project looks back in three sentences; the others have not written."""
+    """Submit a final report from the first supervisor of each project."""
     for work in works:
         page = stage.by(work.supervisors[0]).submit(
             f"/projects/{work.code}/supervise/report",

@@ -1,4 +1,4 @@
-"""A community's year, from the council's motion to the returned remainder, played by different people in browsers."""
+"""Simulate a community's annual cycle through the web pages, from the council's motion to the returned funds."""
 
 from __future__ import annotations
 
@@ -36,14 +36,14 @@ FIRST_DAYS = {
 """Days after the plan on which each phase may begin."""
 
 MONEY = {"pool": "350000", "cap_works": "300000", "carry_over": "20"}
-"""Yuan: too little for everything, so that the rule has something to decide; a fifth of the rest is carried over."""
+"""Amounts in yuan, too small to fund every proposal. 20% of the remainder is carried over."""
 
 
 FIT = "要件齐全，不在负面清单内。"
 
 
 class Year:
-    """One year of the demo's community on a stage."""
+    """The script of one annual cycle in the demo community."""
 
     def __init__(self, stage: Stage, year: int) -> None:
         self.stage = stage
@@ -55,20 +55,20 @@ class Year:
         self.codes: dict[str, Idea] = {}
 
     def play(self) -> None:
-        """The whole of it."""
+        """Simulate the complete cycle: deliberation, vote and delivery."""
         self.play_deliberation()
         self.resolve()
         self.execute()
 
     def play_deliberation(self) -> None:
-        """Up to what the council wants to put to the vote."""
+        """Simulate the cycle from its opening to the end of deliberation."""
         self.open_cycle()
         self.propose(LAST_YEAR)
         self.screen()
         self.deliberate()
 
     def play_proposing(self) -> None:
-        """Its beginning: opened, proposals coming in, some screened, a conversation that is still open."""
+        """Simulate the start of a cycle: proposals, some screening and an open conversation."""
         self.open_cycle()
         self.propose(THIS_YEAR, every=3)
         for code in list(self.codes)[:2]:
@@ -76,7 +76,7 @@ class Year:
         viewpoints.converse(self.stage, days=30)
 
     def open_cycle(self) -> None:
-        """C1: planned, moved by the council, opened by the officer; the rule pack on notice."""
+        """Plan the cycle, pass the council's motion, open the cycle and post its rules (C1)."""
         stage = self.stage
         plan = stage.by("moderator").submit(
             f"/c/{self.place}/cycles/new",
@@ -95,7 +95,10 @@ class Year:
         stage.step("C2", "名册核对，实施细则公示期满", f"{self.base}")
 
     def propose(self, ideas: tuple[Idea, ...], every: int = 1) -> None:
-        """P1–P3: one `every` so many days, each by another resident; the last but one finds too few to second it."""
+        """Submit and second one proposal `every` so many days (P1–P3).
+
+        With over six ideas, the last but one gets too few seconds.
+        """
         stage = self.stage
         stage.go(self._at("proposing_from", 10))
         for n, idea in enumerate(ideas, 1):
@@ -111,7 +114,7 @@ class Year:
         stage.stand(self.base)
 
     def screen(self) -> None:
-        """P4, P5: form and negative list only, the last one late; then everything is disclosed."""
+        """Screen the proposals, rejecting the last, and complete the first public notice (P4, P5)."""
         stage = self.stage
         codes = list(self.codes)
         for code in codes[:-2]:
@@ -123,7 +126,7 @@ class Year:
         stage.step("P5", "提议公开期满", f"/notices/{self.code}-D1")
 
     def deliberate(self) -> None:
-        """P6–P9: said, asked, answered, amended, priced; the council; everything disclosed."""
+        """Simulate discussion, amendments, cost opinions, the council session and the second public notice (P6–P9)."""
         stage = self.stage
         stage.go(self._at("deliberating_from", 10))
         going = self.in_state("deliberating")
@@ -145,26 +148,26 @@ class Year:
         stage.step("P9", "商议公开期满", f"/notices/{self.code}-D2")
 
     def resolve(self) -> None:
-        """P10–P14: conditions, the residents' vote, adoption, the last disclosure, approval."""
+        """Simulate conditions, the residents' vote, adoption, the last public notice and approval (P10–P14)."""
         self.prepare_vote()
         self.decide()
 
     def prepare_vote(self) -> None:
-        """P10: the district adds money, and each advanced proposal meets its conditions."""
+        """Top up the budget and meet the conditions of each advanced proposal (P10)."""
         document = f"青财预〔{self.year}〕12号"
         funding.top_up(self.stage, self.base, "6000", document, "今年老旧小区较多，补助适老改造。")
         for proposal in self.in_state("advanced"):
             deliberating.meet_conditions(self.stage, proposal)
 
     def decide(self) -> None:
-        """P11–P14: the residents' vote, adoption, the last disclosure, approval."""
+        """Simulate the residents' vote, then adoption, the last public notice and approval (P11–P14)."""
         stage, code = self.stage, f"{self.code}-R1"
         liked = {c: self.codes[c] for state in ("advanced", "on_ballot") for c in self.in_state(state)}
         resolving.vote(stage, code, liked)
         self.adopt()
 
     def adopt(self) -> None:
-        """P12–P14: what the residents decided is adopted, disclosed and approved."""
+        """Adopt the vote's result, complete its public notice and approve the selected proposals (P12–P14)."""
         stage = self.stage
         session = meeting.hold(stage, self.place, lambda text: (15, 0, 1))
         stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")
@@ -174,7 +177,7 @@ class Year:
             resolving.approve(stage, proposal, n)
 
     def execute(self) -> None:
-        """X1–X11 and C3: every approved project to its end, the remainder to the pool, the cycle ended."""
+        """Deliver every approved project, return the unspent funds and close the cycle (X1–X11, C3)."""
         stage = self.stage
         works = [executing.known(stage, code) for code in self.in_state("approved")]
         executing.register(stage)
@@ -209,17 +212,19 @@ class Year:
         banking.bring_statement(stage, banking.FEE)
 
     def release_retention(self) -> None:
-        """X11: a year after, each project's retention; and residents are asked once more (X10)."""
+        """Release the retention of each project after its warranty year (X11)."""
         for code in self.in_state("approved"):
             executing.release_retention(self.stage, code)
 
     def in_state(self, state: str) -> list[str]:
-        """The codes of this year's proposals in a state."""
+        """Return the codes of this cycle's proposals that are in `state`."""
         with self.stage.app.app_context():
             return [code for code in self.codes if proposals.by_code(code).state == state]
 
     def _day(self, days: int) -> datetime:
+        """Return the local time `days` days after the cycle was planned."""
         return (self.planned + timedelta(days=days)).astimezone(ZONE)
 
     def _at(self, phase: str, hour: int) -> datetime:
+        """Return the given hour on the first day of `phase`."""
         return datetime.combine(self._day(FIRST_DAYS[phase]).date(), time(hour), ZONE)

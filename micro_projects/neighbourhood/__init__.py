@@ -1,1 +1,5 @@
-"""Matters (诉求): what anyone reports about a project, answered in time and closed by who reported it."""
+"""Neighbourhood services that run all year, outside the budgeting cycle.
+
+Owns service requests (诉求, the `Matter` model), duty and service lists, the neighbourhood exchange, mediation and
+performance indicators. Start with `service_requests/rules.py`.
+"""

@@ -1,4 +1,7 @@
-"""Who may do what with matters. Whose a matter is now, and who has to stand aside, `dispatching.handles` says."""
+"""Permissions for neighbourhood services.
+
+`dispatching.handles` decides assignment and recusal for a service request.
+"""
 
 from micro_projects.neighbourhood.exchange import access as exchange
 from micro_projects.neighbourhood.mediation import access as mediation

@@ -1,4 +1,4 @@
-"""Invariant 9 on the data: a matter counts as solved by the word of who reported it, never of who answered it."""
+"""Data check for invariant 9: only a reporter can confirm that a service request is solved."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ CHECK = "9 three people"
 
 
 def solved_by_reporter() -> Iterator[Finding]:
-    """Each solved matter was confirmed, by one of its reporters, after its last answer."""
+    """Yield a finding for each solved service request that no reporter confirmed after its last answer."""
     answer, other = aliased(MatterTurn), aliased(Matter)
     later = exists().where(answer.matter_id == Matter.id, answer.act == "answer", answer.id > MatterTurn.id)
     theirs = exists().where(

@@ -1,4 +1,4 @@
-"""Matters on the desks of their offices and reporters, and what else of the neighbourhood waits: three statements."""
+"""Task list items for service requests, the exchange and mediation, loaded in three queries."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ LINES = {
     **exchange.LINES,
     **mediation.LINES,
 }
-"""By what waits: its words, its page, and what the page is found by."""
+"""Task kind to (message, endpoint, URL argument name)."""
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """An actor's lines, soonest first."""
+    """Return the actor's neighbourhood task list items."""
     if actor.person_id is None:
         return []
     offices = [(h.role, h.path) for h in actor.holdings]
@@ -51,7 +51,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """Answered matters whose reporter has not said yet whether they are solved."""
+    """Build a query for answered service requests that await the actor's confirmation."""
     own_answer = exists().where(
         MatterTurn.matter_id == Matter.id, MatterTurn.act == "answer", MatterTurn.by_id == actor.id
     )
@@ -63,7 +63,7 @@ def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 
 def _others(actor: Actor) -> list[DeskItem]:
-    """Of one's own reports, the exchange and confidential cases."""
+    """Return the actor's tasks for their own reports, the exchange and confidential cases."""
     rows = db.session.execute(*_waits(actor, sealing.hash_person_id(actor.id)))
     items = []
     for kind, code, title, due in rows:
@@ -74,5 +74,6 @@ def _others(actor: Actor) -> list[DeskItem]:
 
 @built_once
 def _waits(actor: Actor, own: bytes) -> Executable:
+    """Build the union of confirmation, exchange and mediation tasks, earliest deadline first."""
     waits = union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own))
     return waits.order_by(waits.selected_columns[3].nulls_last()).limit(MOST)

@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entries that this package writes."""
 
 from __future__ import annotations
 
@@ -79,4 +79,4 @@ CODES = {
     "matter.state": STATES,
     "list.list": LISTS,
 }
-"""What the codes in those facts are called (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in log entry facts."""

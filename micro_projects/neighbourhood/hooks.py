@@ -1,4 +1,4 @@
-"""What matters answer and hear."""
+"""Hook implementations and event listeners of the neighbourhood package."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ from micro_projects.web import hookspecs as web_hooks
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """Matters as others speak of them."""
+    """Return a label and URL for each service request, by id."""
     rows = db.session.scalars(select(Matter).where(Matter.id.in_(ids)))
     return {m.id: Described(_("居民反映的%(code)s", code=m.code), f"/matters/{m.code}") for m in rows}
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """From a project's page to what was reported about it, and to reporting something."""
+    """Return (label, URL) links from a project's page to reporting a problem and to its service requests."""
     return [
         (_("反映问题"), url_for("neighbourhood.report", about=project.code)),
         (_("居民反映及办理情况"), url_for("neighbourhood.of_project", code=project.code)),
@@ -49,7 +49,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 
 def project_defects(project_id: int) -> list[Defect]:
-    """Defects that keep a project's retention, with their names."""
+    """Return the open defects that block the release of a project's retention."""
     return [
         Defect(
             m.id,
@@ -64,7 +64,7 @@ def project_defects(project_id: int) -> list[Defect]:
 
 
 def turn_address(turn_id: int) -> str:
-    """Where to read what somebody's phone sent."""
+    """Return the URL of the service request that a history entry belongs to."""
     return f"/matters/{queries.of_turn(turn_id).code}"
 
 

@@ -1,4 +1,4 @@
-"""The clock's work on matters; each is found by its present limit, so that a long pause does nothing twice."""
+"""Scheduled jobs for service requests. Items are keyed by their current deadline, so none runs twice."""
 
 from __future__ import annotations
 
@@ -17,68 +17,70 @@ from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.troubles import proposing_actions, signals
 
 TOGETHER = 15
-"""Matters that are passed on in one act at most: each has its turn, its entry in the log and its letters."""
+"""Maximum number of service requests escalated in one transaction."""
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Answers that did not come in time; the first of those that are passed on together stands for all."""
+    """Yield one job item per group of similar overdue service requests."""
     first = {queries.alike(matter): matter for matter in reversed(queries.late(now))}
     return _due(sorted(first.values(), key=lambda one: (one.due_at, one.id)))
 
 
 def note_late(due: Due, now: datetime) -> None:
-    """Disclose it, and those like it, and hand them on."""
+    """Publish and escalate the overdue service request of `due` and those like it."""
     clock_actions.note_all_overdue(CLOCK_ACTOR, queries.late_like(_matter(due), now, TOGETHER), now)
 
 
 def to_ask(now: datetime) -> Iterator[Due]:
-    """Reporters to be asked once more."""
+    """Yield job items for service requests whose reporters are due a follow-up question."""
     return _due(queries.to_ask(now))
 
 
 def ask(due: Due, now: datetime) -> None:
-    """Ask one."""
+    """Send the follow-up question for the service request of `due`."""
     clock_actions.ask_again(CLOCK_ACTOR, _matter(due), now)
 
 
 def to_rest(now: datetime) -> Iterator[Due]:
-    """Matters whose second question nobody answered."""
+    """Yield job items for service requests whose follow-up question went unanswered."""
     return _due(queries.to_rest(now))
 
 
 def rest(due: Due, now: datetime) -> None:
-    """Let one rest."""
+    """Close the service request of `due` after its unanswered follow-up."""
     clock_actions.rest(CLOCK_ACTOR, _matter(due), now)
 
 
 def to_expire(now: datetime) -> Iterator[Due]:
-    """What needs money and nobody proposed."""
+    """Yield job items for service requests that need funding and were not made proposals in time."""
     return _due(queries.to_expire(now))
 
 
 def expire(due: Due, now: datetime) -> None:
-    """Give one to the level above."""
+    """Escalate the service request of `due`, which nobody turned into a proposal."""
     proposing_actions.expire(CLOCK_ACTOR, _matter(due), now)
 
 
 def left_behind(now: datetime) -> Iterator[Due]:
-    """Matters in a signal whose neighbours are not in it."""
+    """Yield job items for service requests in a cluster (signal) whose related requests have not joined it."""
     for matter_id, since in db.session.execute(signals.select_left_behind()).all():
         yield Due(str(matter_id), since)
 
 
 def gather(due: Due, now: datetime) -> None:
-    """Bring those of one."""
+    """Add the related service requests to the cluster of the request named by `due`."""
     signals.gather(CLOCK_ACTOR, _matter(due), now)
 
 
 def _due(matters: Sequence[Matter]) -> Iterator[Due]:
+    """Yield a job item for each service request, keyed by id and deadline."""
     for matter in matters:
         assert matter.due_at is not None
         yield Due(f"{matter.id}:{matter.due_at.isoformat()}", matter.due_at)
 
 
 def _matter(due: Due) -> Matter:
+    """Load the service request that a job item refers to."""
     return queries.by_id(int(due.key.partition(":")[0]))
 
 

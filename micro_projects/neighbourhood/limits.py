@@ -1,4 +1,4 @@
-"""Rows whose present state ends by itself: each has its limit in `due_at`, and one step that the clock takes then."""
+"""Helpers for scheduled jobs on models whose current state expires at `due_at`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def whole_days(now: datetime, days: timedelta) -> datetime:
-    """24:00 of the last of `days`, today not counted: the same at whatever minute of today they begin."""
+    """Return local midnight at the end of the day that is `days` from today."""
     return midnight((now + days).astimezone(ZONE).date(), ZONE, later=1)
 
 
@@ -27,17 +27,21 @@ def at_limit(
     step: Callable[[Actor, Any, datetime], None],
     also: Callable[[Moment], ColumnElement[bool]] | None = None,
 ) -> Job:
-    """The job that takes `step` on every row of `model` whose limit has come, or that is `also` due without one."""
+    """Build a job that calls `step` on each `model` row whose `due_at` has passed or that matches `also`."""
 
     def due_by(now: Moment) -> ColumnElement[bool]:
+        """Build the SQL condition that a row is due at `now`."""
         return or_(model.due_at <= now, *([also(now)] if also else []))
 
     def waiting(now: datetime) -> Iterator[Due]:
+        """Yield a job item for each due row, earliest first."""
         rows = db.session.execute(select(model.due_at, model.id).where(due_by(now)))
-        for at, id_ in sorted((at or now, id_) for at, id_ in rows):  # told to sort, SQLite reads them all
+        # ORDER BY would make SQLite scan the table
+        for at, id_ in sorted((at or now, id_) for at, id_ in rows):
             yield Due(f"{id_}:{at.isoformat()}", at)
 
     def run(due: Due, now: datetime) -> None:
+        """Run `step` on the item's row as the system actor."""
         step(CLOCK_ACTOR, db.session.get_one(model, int(due.key.partition(":")[0])), now)
 
     return Job(name, waiting, run, among=due_by(NOW))

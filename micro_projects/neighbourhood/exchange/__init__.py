@@ -1,1 +1,4 @@
-"""The neighbourhood exchange (大邻里联盟): what partners offer, what residents need, and what is made of both."""
+"""The neighbourhood exchange (大邻里联盟), which matches residents' needs with partner organisations.
+
+Owns partner agreements, their offers and needs. Start with the state machines in `rules.py`.
+"""

@@ -1,4 +1,4 @@
-"""Who may do what in the exchange. Whose need and whose agreement it is, the actions say."""
+"""Permissions for the exchange. The actions check who owns a need or agreement."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 

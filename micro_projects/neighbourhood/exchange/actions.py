@@ -1,4 +1,4 @@
-"""Partners: the community draws an agreement up, the partner signs it, and it ends by itself."""
+"""Actions on partner agreements (draft, sign, end) and their offers."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def draft(
     until_on: date,
     now: datetime,
 ) -> Partner:
-    """Draw an agreement up, for whoever signs in as `login` to sign for the partner."""
+    """Create a draft partner agreement and notify the account `login`, which signs for the partner."""
     permit(by, "partner.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
     fits = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
@@ -70,7 +70,7 @@ def draft(
 
 
 def sign(by: Actor, partner: Partner, now: datetime) -> None:
-    """The partner agrees: disclosed, and in force until its last day."""
+    """Sign the agreement as the partner, put it in force and publish it in the public log."""
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     require(partner.until_on > now.astimezone(ZONE).date(), rules.TERM_OVER)
@@ -101,7 +101,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
 
 
 def decline(by: Actor, partner: Partner, now: datetime) -> None:
-    """The partner does not want to."""
+    """Decline a draft agreement as the partner and notify its drafter."""
     permit(by, "partner.sign", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     apply_transition(partner, PARTNER, "decline", by=by, at=now)
@@ -110,7 +110,7 @@ def decline(by: Actor, partner: Partner, now: datetime) -> None:
 
 
 def end(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
-    """Before its day, by the partner or the committee, with a reason that is disclosed."""
+    """End an agreement early, as the partner or the committee. The reason is published."""
     permit(by, "partner.end", partner.place_id, partner.path)
     committee = by.holds(frozenset({"committee"}), partner.path)
     require(by.id == partner.person_id or committee, rules.NOT_THE_PARTNER)
@@ -120,7 +120,7 @@ def end(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
 
 
 def expire(by: Actor, partner: Partner, now: datetime) -> None:
-    """Not signed in time, or its term is over. The clock."""
+    """Lapse an unsigned agreement, or end one whose term is over. Called by the scheduler."""
     permit(by, "partner.expire", partner.place_id, partner.path)
     require(partner.due_at is not None and partner.due_at <= now, rules.NOT_DUE)
     if partner.state == "in_force":
@@ -132,7 +132,7 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
 
 
 def _hand_on(partner: Partner) -> None:
-    """What it is doing and what it offers go on under the agreement that renews it."""
+    """Move the partner's open needs and offers to the agreement that renews this one, if any."""
     renewal = queries.renewal_of(partner)
     if renewal is None:
         return
@@ -146,6 +146,7 @@ def _hand_on(partner: Partner) -> None:
 
 
 def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
+    """End the agreement, transfer or relist its open needs, notify both sides and publish the ending."""
     apply_transition(partner, PARTNER, "end", by=by, at=now)
     partner.ended_at, partner.due_at, partner.reason = now, None, reason
     db.session.flush()
@@ -159,7 +160,7 @@ def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
 
 
 def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) -> PartnerOffer:
-    """One more thing that a partner offers."""
+    """Add and return a resource offered by a partner whose agreement is in force."""
     permit(by, "partner.offer", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     require(partner.state == "in_force", rules.NOT_IN_FORCE)
@@ -176,7 +177,7 @@ def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) 
 
 
 def withdraw_offer(by: Actor, partner: Partner, offer_id: int, now: datetime) -> None:
-    """It is no longer to be had."""
+    """Withdraw one of the partner's offers. Raises `Refused` if it is unknown or already withdrawn."""
     permit(by, "partner.offer", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     row = db.session.get(PartnerOffer, offer_id)

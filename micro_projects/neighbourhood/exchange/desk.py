@@ -1,4 +1,4 @@
-"""What of the exchange waits for somebody: parts of the one statement in `neighbourhood.desk`."""
+"""Exchange tasks, as parts of the union query in `neighbourhood.desk`."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ LINES = {
     "done": (N_("单位说办好了，办好了吗？%(title)s"), "neighbourhood.need", "code"),
     "unclaimed": (N_("没有单位认领，可以写成提案：%(title)s"), "neighbourhood.need", "code"),
 }
-"""By what waits: its words, its page, and what the page is found by."""
+"""Task kind to (message, endpoint, URL argument name)."""
 
 
 def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
-    """Each: what waits, its code, its title, until when."""
+    """Build the queries for the actor's exchange tasks; each selects kind, code, title and deadline."""
     whenever_asked = bindparam("proposing_at", callable_=now, type_=Need.due_at.type)
     proposable = and_(
         Need.state == "unclaimed",

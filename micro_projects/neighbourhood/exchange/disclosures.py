@@ -1,4 +1,4 @@
-"""What the exchange puts in the public log: agreements. Needs are people's own."""
+"""Public log entry kinds for partner agreements. Needs are personal and are not logged publicly."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Forms of the exchange: shape only."""
+"""Forms for the exchange. Business rules are checked by the actions."""
 
 from __future__ import annotations
 
@@ -18,11 +18,12 @@ from micro_projects.web.forms import Form, at_most, require_choice, required
 
 
 def _categories() -> list[SelectChoice]:
+    """Return the exchange categories as translated form choices."""
     return [SelectChoice(key, _l(word)) for key, word in rules.CATEGORIES.items()]
 
 
 class Agreement(Form):
-    """A co-building agreement."""
+    """Form for drafting a partner agreement."""
 
     name = StringField(_l("单位名称"), [required(), at_most(60)])
     login = StringField(
@@ -43,7 +44,7 @@ class Agreement(Form):
 
 
 class Resource(Form):
-    """One thing that a partner offers."""
+    """Form for adding a partner's offer."""
 
     category = RadioField(_l("哪一类"), [require_choice()], choices=_categories())
     text = StringField(
@@ -52,7 +53,7 @@ class Resource(Form):
 
 
 class Register(Form):
-    """What a resident needs; a worker may fill it in for them."""
+    """Form for registering a need, by a resident or by a worker on their behalf."""
 
     category = RadioField(_l("哪一类"), [require_choice()], choices=_categories())
     text = TextAreaField(
@@ -64,7 +65,7 @@ class Register(Form):
 
 
 class Listing(Form):
-    """A need as everybody reads it, with the resource that fits."""
+    """Form for listing a need publicly and matching it with an offer."""
 
     title = StringField(
         _l("服务项目"),
@@ -87,7 +88,7 @@ class Listing(Form):
 
 
 class Done(Form):
-    """What a partner did."""
+    """Form in which a partner reports a need as done."""
 
     text = StringField(
         _l("办理情况说明"),
@@ -97,7 +98,7 @@ class Done(Form):
 
 
 class Why(Form):
-    """Why a need is not listed, or not carried out after all."""
+    """Form for the reason a need is declined or given up."""
 
     text = StringField(_l("原因"), [required(_l("请写一句话。")), at_most(200)])
 
@@ -107,7 +108,7 @@ class Why(Form):
 
 
 class Rating(Form):
-    """Whether it was done, and how well."""
+    """Form in which a resident confirms and rates a completed need, or denies completion."""
 
     done = RadioField(
         _l("办好了吗？"),
@@ -123,6 +124,6 @@ class Rating(Form):
 
 
 class Ending(Form):
-    """Why an agreement ends before its day."""
+    """Form for the reason an agreement ends early."""
 
     reason = StringField(_l("提前结束的原因"), [required(), at_most(200)], description=_l("会公开。"))

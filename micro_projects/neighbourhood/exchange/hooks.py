@@ -1,4 +1,4 @@
-"""What the exchange answers: how others speak of its subjects."""
+"""Hook implementations of the exchange."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from micro_projects.neighbourhood.exchange.models import Need, Partner
 
 
 def partners(ids: Sequence[int]) -> dict[int, Described]:
-    """Agreements by the partner's name."""
+    """Return a label and URL for each partner agreement, by id."""
     rows = db.session.scalars(select(Partner).where(Partner.id.in_(ids)))
     return {p.id: Described(_("%(name)s的共建协议", name=p.name), f"/partners/{p.code}") for p in rows}
 
 
 def needs(ids: Sequence[int]) -> dict[int, Described]:
-    """Needs by their number: what is needed is not for everybody."""
+    """Return a label and URL for each need, by id. The label shows only the code, as the text is private."""
     rows = db.session.scalars(select(Need).where(Need.id.in_(ids)))
     return {n.id: Described(_("邻里需求%(code)s", code=n.code), f"/needs/{n.code}") for n in rows}
 
@@ -29,4 +29,4 @@ BINDINGS = (
     letter_hooks.describe_subjects.bind("partner", partners),
     letter_hooks.describe_subjects.bind("need", needs),
 )
-"""Joined to the package's."""
+"""Included in the bindings of `neighbourhood.hooks`."""

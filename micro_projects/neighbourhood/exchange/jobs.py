@@ -1,4 +1,4 @@
-"""What the clock does for the exchange: what was not done in time takes its next step."""
+"""Scheduled jobs that handle expired deadlines of needs and agreements."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Partners under agreement, what they offer, and what residents need. A need's own words are sealed."""
+"""Models for partners, their offers and residents' needs. The text of a need is encrypted."""
 
 from datetime import date, datetime
 
@@ -23,25 +23,25 @@ class Partner(IsSubject, HasState, Base):
 
     name: Mapped[str]
     terms: Mapped[str]
-    """What both promise; public once it is signed."""
+    """The agreed terms; public once signed."""
     contact: Mapped[str]
-    """How residents reach it."""
+    """Public contact details."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    """Who signs and acts for it."""
+    """The person who represents the partner."""
     drafted_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     from_on: Mapped[date]
     until_on: Mapped[date]
-    """The first day on which it is over."""
+    """The first day on which the agreement is no longer in force."""
     due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """When its present state ends by itself: not signed in time, or the term is over."""
+    """The signing deadline, or the end of the term."""
     signed_at: Mapped[datetime | None]
     ended_at: Mapped[datetime | None]
     reason: Mapped[str]
-    """Why it ended before its day."""
+    """The reason for ending early."""
 
 
 class PartnerOffer(Base):
-    """One thing that a partner offers (资源)."""
+    """A resource (资源) that a partner offers."""
 
     __tablename__ = "partner_offer"
     __table_args__ = (CheckConstraint(_CATEGORY, name="category"),)
@@ -55,7 +55,7 @@ class PartnerOffer(Base):
 
 
 class Need(IsSubject, HasState, Base):
-    """What a resident needs (需求); listed, it is a service that partners can take on (服务项目). ``FT-LH-N1``."""
+    """A resident's need (需求), such as ``FT-LH-N1``. Once listed (服务项目), partners can claim it."""
 
     __tablename__ = "need"
     __table_args__ = (
@@ -69,27 +69,27 @@ class Need(IsSubject, HasState, Base):
     KIND = "need"
 
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    """Who needs it, and says whether it was done."""
+    """The resident who has the need and confirms completion."""
     helper_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The worker who entered it for them at the counter (代办)."""
     category: Mapped[str]
     words: Mapped[bytes | None]
-    """In their own words, with how to reach them: sealed under their key; for workers and whoever takes it on."""
+    """The resident's text and contact details, encrypted with their key. Read by workers and the claiming partner."""
     title: Mapped[str]
-    """As it is listed, in the worker's words; empty until then."""
+    """The public title, written by a worker; empty until listed."""
     offer_id: Mapped[int | None] = mapped_column(ForeignKey("partner_offer.id"))
-    """The resource that fits."""
+    """The matched offer."""
     partner_id: Mapped[int | None] = mapped_column(ForeignKey("partner.id"), index=True)
-    """Who does it, or did."""
+    """The partner that claimed the need."""
     due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """When its present state should have ended."""
+    """The deadline of the current state."""
     rating: Mapped[int | None]
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"))
-    """The proposal that it became."""
+    """The proposal created from this need."""
 
 
 class NeedTurn(Base):
-    """One turn in the course of a need (经过). Written once."""
+    """An append-only entry in the history (经过) of a need."""
 
     __tablename__ = "need_turn"
     __table_args__ = (CheckConstraint(_TURNS, name="act"),)
@@ -99,7 +99,7 @@ class NeedTurn(Base):
     act: Mapped[str]
     partner_id: Mapped[int | None] = mapped_column(ForeignKey("partner.id"))
     text: Mapped[str]
-    """What a partner or worker said to it."""
+    """The partner's or worker's comment."""
     at: Mapped[datetime]
 
 

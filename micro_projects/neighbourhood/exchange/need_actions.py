@@ -1,4 +1,4 @@
-"""The course of a need: registered, listed, taken on by a partner, done, and confirmed by who needed it."""
+"""Actions on a need: register, list, claim, finish and confirm."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ from micro_projects.web.formatting import ZONE
 
 STAFF = frozenset({"worker", "committee"})
 WORDS = "need"
-"""What the vault binds a need's words to."""
+"""The encryption context for the text of a need."""
 
 
 def register(
     by: Actor, place: Place, category: str, text: str, now: datetime, *, resident: RollEntry | None = None
 ) -> Need:
-    """A resident says what they need, or a worker for the one of `resident`."""
+    """Register and return a need for the actor, or for `resident` when a worker enters it on their behalf."""
     permit(by, "need.register", place.id, place.path)
     if resident is not None:
         permit(by, "need.help", place.id, place.path)
@@ -70,12 +70,13 @@ def register(
 
 
 def _sealed(person: int, text: str) -> bytes | None:
+    """Encrypt `text` with the person's key; return None if they have no key."""
     key = people.key_of(person)
     return people.vault().seal(key, WORDS, text) if key else None
 
 
 def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None, now: datetime) -> None:
-    """Make it a service that partners can take on, in words for everybody, with the resource that fits."""
+    """Publish a need under `title` so partners can claim it, optionally matched with an offer."""
     permit(by, "need.list", need.place_id, need.path)
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(clean_line(title), rules.SAYS_NOTHING)
@@ -91,7 +92,7 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
 
 
 def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
-    """Nothing that neighbours can do: with the reason, for who needs it."""
+    """Decline to list a need, with a reason, and notify the resident."""
     permit(by, "need.list", need.place_id, need.path)
     require(clean_line(reason), rules.SAYS_NOTHING)
     _step(by, need, "decline", now, None, text=clean_line(reason))
@@ -99,13 +100,13 @@ def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
 
 
 def withdraw(by: Actor, need: Need, now: datetime) -> None:
-    """Who needed it needs it no more, and says so here or to a worker."""
+    """Withdraw a need, as its resident or a worker on their behalf."""
     permit(by, "need.withdraw", need.place_id, need.path)
     _step(by, need, "withdraw", now, None, behalf=_speaks_for(by, need))
 
 
 def take(by: Actor, need: Need, now: datetime) -> None:
-    """A partner takes it on (点单), for a month."""
+    """Claim a need (点单) for the actor's partner organisation, which then has 30 days to finish it."""
     permit(by, "need.take", need.place_id, need.path)
     partner = require_found(next(iter(queries.takers(by.id, need, now)), None), rules.NOT_IN_FORCE)
     require(by.id != need.person_id, rules.OWN_NEED)
@@ -116,7 +117,7 @@ def take(by: Actor, need: Need, now: datetime) -> None:
 
 
 def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
-    """The partner cannot do it after all: it is on the list again."""
+    """Give up a claimed need as its partner, with a reason, and relist it."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(clean_line(reason), rules.SAYS_NOTHING)
@@ -125,7 +126,10 @@ def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
 
 
 def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> None:
-    """A part of what ends a partner's hold on it: given up, late, or the agreement is over."""
+    """Remove the partner from a need, relist it and notify the resident.
+
+    `turn` is the history entry kind: ``give_up``, ``late`` or ``leave``.
+    """
     until = whole_days(now, rules.TO_TAKE) if turn == "leave" else now + rules.TO_TAKE
     _step(by, need, "give_up", now, until, turn=turn, text=reason)
     need.partner_id = None
@@ -134,7 +138,7 @@ def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> No
 
 
 def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
-    """The partner says that it is done, and how."""
+    """Report a claimed need as done and ask the resident to confirm."""
     permit(by, "need.take", need.place_id, need.path)
     _require_partner(by, need)
     require(clean_line(text), rules.SAYS_NOTHING)
@@ -144,7 +148,7 @@ def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
 
 
 def confirm(by: Actor, need: Need, rating: int, now: datetime) -> None:
-    """Done, says who needed it, and how well."""
+    """Confirm that a need was met and store the resident's rating."""
     permit(by, "need.reply", need.place_id, need.path)
     behalf = _speaks_for(by, need)
     require(rating in rules.RATINGS, rules.SAYS_NOTHING)
@@ -154,7 +158,7 @@ def confirm(by: Actor, need: Need, rating: int, now: datetime) -> None:
 
 
 def deny(by: Actor, need: Need, now: datetime) -> None:
-    """Not done, says who needed it: on the list again."""
+    """Record that the resident denies completion, relist the need and notify the partner."""
     permit(by, "need.reply", need.place_id, need.path)
     behalf, partner = _speaks_for(by, need), need.partner_id
     _step(by, need, "deny", now, now + rules.TO_TAKE, behalf=behalf)
@@ -164,7 +168,7 @@ def deny(by: Actor, need: Need, now: datetime) -> None:
 
 
 def propose(by: Actor, need: Need, now: datetime) -> Proposal:
-    """Nobody took it on: one press makes a draft of its words and course, for who needs it."""
+    """Create and return a draft proposal from an unclaimed need. Raises `Refused` outside the proposal period."""
     permit(by, "need.propose", need.place_id, need.path)
     behalf = _speaks_for(by, need)
     NEED.target(need.state, "propose")
@@ -178,7 +182,7 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
 
 
 def _text(need: Need) -> Text:
-    """What the proposal begins with."""
+    """Build a proposal's initial text from the need's title, text and history."""
     course = [
         f"{turn.at.astimezone(ZONE).date().isoformat()} {rules.TURNS[turn.act]}"
         + (f"：{turn.text}" if turn.text else "")
@@ -188,11 +192,11 @@ def _text(need: Need) -> Text:
     return Text(need.title, problem, "", "", "", "", ZERO)
 
 
-# -- the clock -----------------------------------------------------------------------------------------
+# Scheduled steps
 
 
 def keep_time(by: Actor, need: Need, now: datetime) -> None:
-    """What was due in its state did not happen: the next step is taken."""
+    """Handle a need's expired deadline: escalate, mark unclaimed, relist or close it, depending on its state."""
     permit(by, "need.keep_time", need.place_id, need.path)
     require(need.due_at is not None and need.due_at <= now, rules.NOT_DUE)
     if need.state == "registered":
@@ -208,7 +212,7 @@ def keep_time(by: Actor, need: Need, now: datetime) -> None:
 
 
 def _unseen(by: Actor, need: Need, now: datetime) -> None:
-    """No worker looked at it: the committee is told, once."""
+    """Notify the committee, once, that no worker reviewed the need in time."""
     _note(need, "overdue", now)
     need.due_at = None
     journal.write_audit_entry(by, "need.overdue", need.ref, now)
@@ -216,16 +220,20 @@ def _unseen(by: Actor, need: Need, now: datetime) -> None:
     notifications.about(told, notifications.UNSEEN, need, now)
 
 
-# -- parts of these acts -------------------------------------------------------------------------------
+# Helpers
 
 
 def _require_partner(by: Actor, need: Need) -> None:
+    """Raise `Refused` (403) unless the actor represents the partner that claimed the need."""
     partner = db.session.get(Partner, need.partner_id) if need.partner_id else None
     require(partner is not None and partner.person_id == by.id, rules.NOT_THE_PARTNER)
 
 
 def _speaks_for(by: Actor, need: Need) -> int | None:
-    """Whom a worker speaks for; None for oneself. Never whoever did it."""
+    """Return the id of the resident a worker acts for, or None if the actor is that resident.
+
+    Raises `Refused` (403) for anyone else, and for a worker who represents the need's partner.
+    """
     if by.id == need.person_id:
         return None
     require(by.holds(frozenset({"worker"}), need.path), rules.NOT_YOUR_NEED)
@@ -245,12 +253,14 @@ def _step(
     text: str = "",
     behalf: int | None = None,
 ) -> None:
+    """Apply transition `act` to the need, set its next deadline and add a history entry."""
     apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=behalf)
     need.due_at = due_at
     _note(need, turn or act, now, text)
 
 
 def _note(need: Need, act: str, now: datetime, text: str = "") -> None:
+    """Append an entry to the need's history."""
     turn = NeedTurn(need_id=need.id, act=act, partner_id=need.partner_id, text=text, at=now)
     db.session.add(turn)
     db.session.flush()

@@ -1,4 +1,4 @@
-"""A need: registered by a resident or at the counter, listed, taken on, done, confirmed."""
+"""Views for registering, listing, claiming, finishing and confirming needs."""
 
 from __future__ import annotations
 
@@ -30,12 +30,13 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/needs/new")
 @allow("need.register")
 def register_need(place: str) -> Any:
-    """The form: of which kind, and what."""
+    """Show the form for registering a need."""
     form = forms.Register(resident=request.args.get("resident"))
     return _register_page(places.community(place), form)
 
 
 def _register_page(place: Place, form: forms.Register, refused: Refused | None = None) -> str:
+    """Render the need registration form with any error."""
     return render_template(
         "neighbourhood/exchange/register.html", place=place, form=form, extra=format_refusal_lines(refused)
     )
@@ -44,10 +45,11 @@ def _register_page(place: Place, form: forms.Register, refused: Refused | None =
 @bp.post("/c/<place>/needs/new")
 @allow("need.register")
 def register_need_post(place: str) -> Any:
-    """Register it; at the counter for whom the worker helps."""
+    """Register a need for the current user, or for the resident being assisted at the counter."""
     community, form = places.community(place), forms.Register()
 
     def do(at: datetime) -> Need:
+        """Register the need inside the write transaction."""
         known = still_helped(form.resident.data)
         entry = known.entry if known else None
         return need_actions.register(
@@ -66,11 +68,12 @@ def register_need_post(place: str) -> Any:
 @bp.get("/needs/<code>")
 @allow("exchange.read")
 def need(code: str) -> Any:
-    """Where it stands; in its own words for who needs it, workers, and whoever does it."""
+    """Show a need. Its private text is visible only to the resident, staff and the claiming partner."""
     return _page(code)
 
 
 def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
+    """Render a need's page with the forms available to the viewer. Raises `Refused` (404) if they may not see it."""
     row, who = queries.need(code), get_actor_or_none()
     taker = db.session.get(Partner, row.partner_id) if row.partner_id else None
     own = who is not None and who.person_id == row.person_id
@@ -103,17 +106,18 @@ def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
 
 
 def _times_done(course: Sequence[NeedTurn]) -> int:
+    """Count how often the need was reported as done; used as its version for optimistic locking."""
     return sum(turn.act == "finish" for turn in course)
 
 
 def _proposal(row: Need, *, inside: bool) -> Proposal | None:
-    """What it became; what was never submitted is its author's, and the workers'."""
+    """Return the proposal made from the need, or None. An unsubmitted draft is returned only if `inside` is true."""
     made = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
     return made if made is not None and (inside or made.number is not None) else None
 
 
 def _forms(row: Need, sent: dict[str, Any], *, staff: bool, does: bool, replies: bool) -> dict[str, Any]:
-    """What can be filled in now, as it was typed."""
+    """Return the forms the viewer can use now, by name, reusing a submitted form from `sent`."""
     open_: dict[str, Callable[[], Any]] = {}
     if row.state == "registered" and staff:
         open_["listing"] = lambda: _listing(row, category=row.category)
@@ -127,10 +131,12 @@ def _forms(row: Need, sent: dict[str, Any], *, staff: bool, does: bool, replies:
 
 
 def _listing(row: Need, **given: Any) -> forms.Listing:
+    """Build the listing form with the community's current offers as choices."""
     return forms.Listing(offers=queries.offers(row.place_id, now()), **given)
 
 
 def _step(code: str, do: Callable[[Need, datetime], Any], form: Any = None, name: str = "") -> Any:
+    """Run `do` on the need in a write transaction, then redirect to its page or re-render it with the error."""
     sent = {name: form} if name else {}
     return handle_form(
         form,
@@ -143,10 +149,11 @@ def _step(code: str, do: Callable[[Need, datetime], Any], form: Any = None, name
 @bp.post("/needs/<code>/list")
 @allow("need.list")
 def list_need(code: str) -> Any:
-    """Put it on the list of services."""
+    """Publish a need on the service list."""
     form = _listing(queries.need(code))
 
     def do(row: Need, at: datetime) -> None:
+        """List the need with the submitted title, category and offer."""
         need_actions.list_(get_actor(), row, form.title.data, form.category.data, form.offer.data or None, at)
 
     return _step(code, do, form, "listing")
@@ -155,7 +162,7 @@ def list_need(code: str) -> Any:
 @bp.post("/needs/<code>/decline")
 @allow("need.list")
 def decline_need(code: str) -> Any:
-    """Nothing that neighbours can do, with the reason."""
+    """Decline to list a need, with a reason."""
     form = forms.Why()
     return _step(
         code, lambda row, at: need_actions.decline(get_actor(), row, form.text.data, at), form, "declining"
@@ -165,7 +172,7 @@ def decline_need(code: str) -> Any:
 @bp.post("/needs/<code>/withdraw")
 @allow("need.withdraw")
 def withdraw_need(code: str) -> Any:
-    """Not needed any more."""
+    """Withdraw a need."""
     forget_submissions()
     return _step(code, lambda row, at: need_actions.withdraw(get_actor(), row, at))
 
@@ -173,14 +180,14 @@ def withdraw_need(code: str) -> Any:
 @bp.post("/needs/<code>/take")
 @allow("need.take")
 def take_need(code: str) -> Any:
-    """Take it on for one's organisation."""
+    """Claim a need for the current user's organisation."""
     return _step(code, lambda row, at: need_actions.take(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/give-up")
 @allow("need.take")
 def give_up_need(code: str) -> Any:
-    """It cannot be done after all."""
+    """Give up a claimed need, with a reason."""
     form = forms.Why(public=True)
     return _step(
         code, lambda row, at: need_actions.give_up(get_actor(), row, form.text.data, at), form, "giving_up"
@@ -190,7 +197,7 @@ def give_up_need(code: str) -> Any:
 @bp.post("/needs/<code>/finish")
 @allow("need.take")
 def finish_need(code: str) -> Any:
-    """It is done, and how."""
+    """Report a claimed need as done."""
     form = forms.Done()
     return _step(
         code, lambda row, at: need_actions.finish(get_actor(), row, form.text.data, at), form, "finishing"
@@ -200,10 +207,11 @@ def finish_need(code: str) -> Any:
 @bp.post("/needs/<code>/reply")
 @allow("need.reply")
 def reply_need(code: str) -> Any:
-    """Done and how well, or not done."""
+    """Confirm and rate a completed need, or deny its completion."""
     form = forms.Rating()
 
     def do(row: Need, at: datetime) -> None:
+        """Confirm or deny completion, unless the need changed since the page was loaded."""
         require_unchanged(_times_done(queries.turns(row.id)))
         rating = int(form.done.data)
         if rating:
@@ -217,7 +225,7 @@ def reply_need(code: str) -> Any:
 @bp.post("/needs/<code>/propose")
 @allow("need.propose")
 def propose_need(code: str) -> Any:
-    """One press: a draft of a proposal, to go on with."""
+    """Create a draft proposal from an unclaimed need and redirect to its edit page."""
     return handle_form(
         None,
         lambda at: need_actions.propose(get_actor(), queries.need(code), at),

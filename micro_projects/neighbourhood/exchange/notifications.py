@@ -1,4 +1,4 @@
-"""What is written to people about the exchange; a need is named by its number, never by its words."""
+"""Notifications about the exchange. They identify a need by its code, never by its text."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ STAYS = N_("您登记的需求%(need)s到期没有单位认领。它留在列表
 
 
 def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, now: datetime) -> None:
-    """One message about an agreement."""
+    """Send `people` the notification `msgid` about a partner agreement."""
     facts = {"due": partner.due_at} if "%(due)" in msgid else {}
     inbox.send_notification(
         people, build_message(msgid, name=partner.name, **facts), f"/partners/{partner.code}", now
@@ -36,7 +36,7 @@ def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, no
 
 
 def about(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -> None:
-    """One message about a need; whose it is, is not public."""
+    """Send `people` the notification `msgid` about a need. Those addressed to its resident are marked private."""
     facts: dict[str, object] = {"due": need.due_at} if "%(due)" in msgid else {}
     if msgid not in (UNSEEN, FITS, NOT_DONE):
         facts["private"] = True

@@ -1,4 +1,4 @@
-"""Reading partners, what they offer, and needs; each page with a fixed number of statements."""
+"""Queries for partners, offers and needs."""
 
 from __future__ import annotations
 
@@ -23,46 +23,48 @@ from micro_projects.neighbourhood.exchange.models import Need, NeedTurn, Partner
 from micro_projects.web.formatting import ZONE
 
 MOST = 200
-"""Resources of one community that a page shows."""
+"""Maximum number of offers shown on a page."""
 
 
 def next_code(kind: str, place: Place, letter: str) -> str:
-    """The next number of a kind in a community: ``FT-LH-N7``."""
+    """Return the next subject code of a kind in a community, such as ``FT-LH-N7``."""
     query = select(func.count()).where(SubjectRow.kind == kind, SubjectRow.place_id == place.id)
     return f"{place.code}-{letter}{(db.session.scalar(query) or 0) + 1}"
 
 
 def _of(model: Any, code: str) -> Any:
+    """Return the `model` row with this subject code, or None."""
     query = select(model).join(SubjectRow, SubjectRow.id == model.id)
     return db.session.scalar(query.where(SubjectRow.kind == model.KIND, SubjectRow.code == code))
 
 
 def partner(code: str) -> Partner:
-    """The agreement of that code; refused (404) when there is none."""
+    """Return the partner agreement with this code. Raises `Refused` (404) if there is none."""
     row: Partner = require_found(_of(Partner, code), rules.NO_PARTNER)
     return row
 
 
 def need(code: str) -> Need:
-    """The need of that code; refused (404) when there is none."""
+    """Return the need with this code. Raises `Refused` (404) if there is none."""
     row: Need = require_found(_of(Need, code), rules.NO_NEED)
     return row
 
 
 def _runs(on: date) -> ColumnElement[bool]:
-    """An agreement is signed, has begun, and is not over."""
+    """Build the SQL condition that an agreement is in force on the given day."""
     return and_(Partner.state == "in_force", Partner.from_on <= on, Partner.until_on > on)
 
 
 def _of_person(person_id: int, place_id: int) -> Select[Partner]:
+    """Build a query for the agreements that a person represents in a community."""
     query = select(Partner).join(SubjectRow, SubjectRow.id == Partner.id)
     return query.where(SubjectRow.place_id == place_id, Partner.person_id == person_id)
 
 
 def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
-    """The partners for which somebody could take a need on: one statement.
+    """Return the active partners on whose behalf the person could claim the need.
 
-    First the one whose resource it was matched to, then who offers something of its kind, then the oldest.
+    The partner with the matched offer comes first, then those with an offer in the same category, then the oldest.
     """
     offering = get_alias(Partner, "offering")
     matched = exists().where(
@@ -80,7 +82,7 @@ def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
 
 
 def renewal_of(partner: Partner) -> Partner | None:
-    """The same partner's agreement that goes on where this one ends; one from the day after counts."""
+    """Return the agreement that renews this one, starting at most a day after it ends, or None."""
     query = _of_person(partner.person_id, partner.place_id).where(
         Partner.name == partner.name,
         Partner.state == "in_force",
@@ -91,31 +93,32 @@ def renewal_of(partner: Partner) -> Partner | None:
 
 
 def ended_before(partner: Partner) -> list[Partner]:
-    """The same partner's agreements that are over, and that this one goes on from."""
+    """Return the ended agreements that this one renews."""
     query = _of_person(partner.person_id, partner.place_id).where(Partner.ended_at.is_not(None))
     return [one for one in db.session.scalars(query.order_by(Partner.id)) if _goes_on(one, partner)]
 
 
 class Offered(NamedTuple):
-    """A resource with whose it is."""
+    """An offer with its partner."""
 
     offer: PartnerOffer
     partner: Partner
 
 
 def offer(place_id: int, offer_id: int, now: datetime) -> Offered | None:
-    """A resource that is to be had in a community."""
+    """Return an available offer in the community by id, or None."""
     row = db.session.execute(_offers(place_id, now).where(PartnerOffer.id == offer_id)).first()
     return Offered(*row) if row else None
 
 
 def offers(place_id: int, now: datetime) -> list[Offered]:
-    """What partners whose agreement runs offer, by category: one statement."""
+    """Return the offers of the community's active partners, ordered by category."""
     query = _offers(place_id, now).order_by(PartnerOffer.category, PartnerOffer.id).limit(MOST)
     return [Offered(*row) for row in db.session.execute(query)]
 
 
 def _offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner]:
+    """Build a query for a community's available offers with their partners."""
     return (
         select(PartnerOffer, Partner)
         .join(Partner, Partner.id == PartnerOffer.partner_id)
@@ -125,7 +128,7 @@ def _offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner]:
 
 
 def offers_of(partner_id: int) -> Sequence[PartnerOffer]:
-    """What one partner offers."""
+    """Return a partner's offers that are not withdrawn."""
     query = select(PartnerOffer).where(
         PartnerOffer.partner_id == partner_id, PartnerOffer.withdrawn_at.is_(None)
     )
@@ -133,22 +136,23 @@ def offers_of(partner_id: int) -> Sequence[PartnerOffer]:
 
 
 class Standing(NamedTuple):
-    """A partner with what it did: computed, never typed."""
+    """A partner with its counts of completed needs."""
 
     partner: Partner
     done: int
     """Confirmed by residents."""
     pleased: int
-    """Of those, how many were satisfied."""
+    """How many of those residents were satisfied."""
 
 
 def partners(place_id: int) -> list[Standing]:
-    """Every agreement ever signed, in that order: the rota and the sums need them all. One statement."""
+    """Return every signed agreement of a community with its completion counts, in signing order."""
     return [Standing(*row) for row in db.session.execute(*_select_partners(place_id))]
 
 
 @built_once
 def _select_partners(place_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for signed agreements with their confirmed and satisfied counts."""
     done = select(func.count()).where(Need.partner_id == Partner.id, Need.state == "confirmed")
     return (
         select(Partner, done.scalar_subquery(), done.where(Need.rating == 3).scalar_subquery())
@@ -159,7 +163,7 @@ def _select_partners(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def organisations(standings: Sequence[Standing]) -> list[Standing]:
-    """The same, an agreement and its renewals as one."""
+    """Merge each agreement with its renewals, returning one entry per organisation with summed counts."""
     return [
         Standing(_current(terms), sum(one.done for one in terms), sum(one.pleased for one in terms))
         for terms in _renewed(standings)
@@ -167,7 +171,7 @@ def organisations(standings: Sequence[Standing]) -> list[Standing]:
 
 
 def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
-    """The same for the rota: who renews keeps their place."""
+    """Return the organisations' entries in the deputy chair rota. A renewal keeps the original position."""
     ends = ((terms[0].partner, _current(terms).ended_at) for terms in _renewed(standings))
     return [
         rules.Turn(first.name, _day(first.signed_at), _day(ended) if ended else None)
@@ -177,7 +181,7 @@ def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
 
 
 def _renewed(standings: Sequence[Standing]) -> list[list[Standing]]:
-    """Each first agreement with those that go on from it."""
+    """Group agreements into chains of a first agreement and its renewals."""
     found_: list[list[Standing]] = []
     by_name: dict[str, list[list[Standing]]] = {}
     for one in standings:
@@ -192,36 +196,39 @@ def _renewed(standings: Sequence[Standing]) -> list[list[Standing]]:
 
 
 def _goes_on(earlier: Partner, later: Partner) -> bool:
+    """Return whether agreement `later` renews `earlier` without a gap."""
     same = (earlier.name, earlier.person_id) == (later.name, later.person_id)
     return same and later.from_on <= _over_on(earlier) + timedelta(days=1)
 
 
 def _over_on(partner: Partner) -> date:
+    """Return the day an agreement ends, allowing for early termination."""
     return min(partner.until_on, _day(partner.ended_at)) if partner.ended_at else partner.until_on
 
 
 def _current(terms: Sequence[Standing]) -> Partner:
-    """The first that has not ended, else the one that ended last."""
+    """Return the first agreement in a renewal chain that has not ended, or else the one that ended last."""
     every = [one.partner for one in terms]
     return next((one for one in every if one.ended_at is None), max(every, key=_over_on))
 
 
 def _day(at: datetime) -> date:
+    """Return the local date of an instant."""
     return at.astimezone(ZONE).date()
 
 
-# -- needs -----------------------------------------------------------------------------------------------
+# Needs
 
 
 class Line(NamedTuple):
-    """A need in a list, with who takes care of it."""
+    """A listed need with the name of the partner that claimed it."""
 
     need: Need
     partner: str | None
 
 
 def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list[Line]:
-    """A community's needs in these states, newest first: one statement."""
+    """Return a page of a community's needs in `states`, newest first, with ids below `before` (0 for no bound)."""
     query = (
         select(Need, Partner.name)
         .join(SubjectRow, SubjectRow.id == Need.id)
@@ -234,12 +241,13 @@ def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list
 
 
 def counts(place_id: int) -> dict[str, int]:
-    """How many needs stand in each state: one statement."""
+    """Return the number of a community's needs in each state."""
     return {row[0]: row[1] for row in db.session.execute(*_select_counts(place_id))}
 
 
 @built_once
 def _select_counts(place_id: int) -> Select[str, int]:
+    """Build the query that counts a community's needs by state."""
     return (
         select(Need.state, func.count())
         .join(SubjectRow, SubjectRow.id == Need.id)
@@ -249,7 +257,7 @@ def _select_counts(place_id: int) -> Select[str, int]:
 
 
 def open_of(person_id: int) -> int:
-    """How many needs of one resident are not over."""
+    """Count a resident's open needs."""
     query = select(func.count()).where(
         Need.person_id == person_id, Need.state.in_(("registered", *rules.OPEN))
     )
@@ -257,12 +265,12 @@ def open_of(person_id: int) -> int:
 
 
 def turns(need_id: int) -> Sequence[NeedTurn]:
-    """The course of a need."""
+    """Return the history entries of a need, oldest first."""
     return db.session.scalars(select(NeedTurn).where(NeedTurn.need_id == need_id).order_by(NeedTurn.id)).all()
 
 
 def words(need: Need) -> str:
-    """A need in its own words; empty once the resident's key is destroyed."""
+    """Decrypt the text of a need; return an empty string if the resident's key was destroyed."""
     key = people.key_of(need.person_id) if need.words else None
     return people.vault().open(key, "need", need.words) if key and need.words else ""
 
@@ -270,7 +278,7 @@ def words(need: Need) -> str:
 def time_to_propose(
     place_id: int | InstrumentedAttribute[int], now: datetime | BindParameter[datetime]
 ) -> ColumnElement[bool]:
-    """That a proposal can be begun in a community: its cycle is open, and the time for proposals is not over."""
+    """Build the SQL condition that a community has an open cycle whose proposal period has not ended."""
     of_cycle = get_alias(SubjectRow, "cycle")
     return exists().where(
         of_cycle.id == Cycle.id,
@@ -283,7 +291,7 @@ def time_to_propose(
 
 
 def why_no_proposal(need: Need, now: datetime) -> Refusal | None:
-    """What keeps a need from being made a proposal now: one statement."""
+    """Return the reason a need cannot become a proposal now, or None if it can."""
     listed = exists().where(
         RollEntry.person_id == need.person_id,
         RollEntry.place_id == need.place_id,
@@ -296,24 +304,29 @@ def why_no_proposal(need: Need, now: datetime) -> Refusal | None:
 
 
 def taken_by(partner_id: int) -> Sequence[Need]:
-    """What a partner has taken on and not done yet."""
+    """Return the needs that a partner has claimed and not yet finished."""
     query = select(Need).where(Need.partner_id == partner_id, Need.state == "taken")
     return db.session.scalars(query.order_by(Need.id)).all()
 
 
 def done_by(partner_id: int, before: int, limit: int) -> Sequence[Need]:
-    """What a partner has done and is doing, newest first, before an id (0: from the newest)."""
+    """Return a page of a partner's claimed and finished needs, newest first, with ids below `before` (0 for no
+    bound).
+    """
     query = select(Need).where(Need.partner_id == partner_id)
     if before:
         query = query.where(Need.id < before)
     return db.session.scalars(query.order_by(Need.id.desc()).limit(limit)).all()
 
 
-# -- the half-yearly assembly ---------------------------------------------------------------------------
+# The half-yearly assembly
 
 
 def assembly(place_id: int, topic: str) -> str | None:
-    """The code of the council's newest session that has this on its agenda; else of one whose topic begins so."""
+    """Return the code of the newest council session with `topic` on its agenda, or None.
+
+    An exact match beats a prefix match.
+    """
     query = (
         select(SubjectRow.code)
         .join(CouncilSession, CouncilSession.id == SubjectRow.id)

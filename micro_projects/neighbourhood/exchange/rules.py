@@ -1,4 +1,4 @@
-"""The exchange: how partners join and leave, the course of a need, whose turn it is to be deputy. Pure."""
+"""Pure rules of the exchange: state machines, deadlines, errors and the deputy chair rota."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ TONES = {
 }
 assert NEED.states == set(STATES) == set(TONES)
 OPEN = ("listed", "unclaimed", "taken", "done")
-"""On the list of services (服务项目), and not over."""
+"""States of a need that is listed (服务项目) and still open."""
 PUBLIC = (*OPEN, "confirmed", "silent", "proposed")
 
 TURNS = {
@@ -102,18 +102,18 @@ TURNS = {
     "rest": N_("居民没有回复"),
     "propose": N_("写成提案"),
 }
-"""The turns of a need's course."""
+"""Labels for the kinds of history entry."""
 RATINGS = {3: N_("满意"), 2: N_("一般"), 1: N_("不满意")}
 
 LOOK_DAYS = 3
-"""Working days until a worker has looked at a need."""
+"""Working days within which a worker must review a need."""
 TO_SIGN = timedelta(days=30)
 TO_TAKE = timedelta(days=14)
 """How long something waits on the list before it counts as unclaimed."""
 TO_DO = timedelta(days=30)
 TO_CONFIRM = timedelta(days=14)
 MOST_OPEN = 5
-"""Needs of one resident that are not over."""
+"""Maximum number of open needs per resident."""
 LONGEST_TITLE = 40
 LONGEST = 600
 LONGEST_TERM = timedelta(days=5 * 366)
@@ -171,24 +171,24 @@ NOT_DUE = Refusal("need_not_due", N_("还在期限内。"), N_("请等期限过�
 
 
 class Half(NamedTuple):
-    """Half a year, in which the partners meet once."""
+    """A half-year; the partners meet once in each."""
 
     year: int
     second: bool
 
     @property
     def begins(self) -> date:
-        """Its first day."""
+        """The first day of the half-year."""
         return date(self.year, 7 if self.second else 1, 1)
 
 
 def half_of(day: date) -> Half:
-    """The half-year of a day."""
+    """Return the half-year that contains `day`."""
     return Half(day.year, day.month > 6)
 
 
 class Turn(NamedTuple):
-    """A partner in the order in which the agreements were signed, for the rota."""
+    """A partner's entry in the deputy chair rota."""
 
     name: str
     signed_on: date
@@ -196,9 +196,10 @@ class Turn(NamedTuple):
 
 
 def deputy(partners: Sequence[Turn], today: date) -> str:
-    """Whose turn it is to be deputy chair (轮值副主席) this half-year; the next one's when they left. Empty: nobody's.
+    """Return the name of this half-year's rotating deputy chair (轮值副主席), or an empty string.
 
-    Who was a partner when the half-year began takes part, so that nobody's joining moves the turn.
+    The rota holds the partners as of the start of the half-year, so new partners do not shift it. A partner that
+    has left is skipped.
     """
     half = half_of(today)
     there = [

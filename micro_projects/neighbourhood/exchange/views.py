@@ -1,4 +1,4 @@
-"""The three lists of a community's exchange, its partners, and their agreements."""
+"""Views for the exchange overview and partner agreements."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ OVER = ("confirmed", "silent", "proposed")
 @bp.get("/c/<place>/exchange")
 @allow("exchange.read")
 def exchange(place: str) -> Any:
-    """What partners offer, what is needed, and what is made of both."""
+    """Show a community's exchange: offers, listed needs, partners and the half-yearly assembly."""
     community, part, at = places.community(place), request.args.get("show", ""), now()
     states = OVER if part == "over" else rules.OPEN
     rows = queries.needs(community.id, states, paging.after_id(), paging.SIZE + 1)
@@ -61,24 +61,25 @@ def exchange(place: str) -> Any:
 
 
 def _assembly(standings: list[queries.Standing], at: datetime) -> tuple[str, str]:
-    """What this half-year's assembly is called on the council's agenda, and whose turn it is."""
+    """Return the agenda topic of this half-year's assembly and the name of its deputy chair."""
     today = at.astimezone(ZONE).date()
     half = rules.half_of(today)
     topic = f"大邻里联盟{half.year}年{'下' if half.second else '上'}半年会议"  # zh only
     return topic, rules.deputy(queries.turns_for(standings), today)
 
 
-# -- agreements ------------------------------------------------------------------------------------------
+# Agreements
 
 
 @bp.get("/c/<place>/partners/new")
 @allow("partner.draft")
 def draft_partner(place: str) -> Any:
-    """The form of an agreement."""
+    """Show the form for drafting a partner agreement."""
     return _draft_page(places.community(place), forms.Agreement())
 
 
 def _draft_page(place: Place, form: forms.Agreement, refused: Refused | None = None) -> str:
+    """Render the agreement form. Raises `Refused` unless the user may draft agreements in `place`."""
     require(may(get_actor(), "partner.draft", place.id, place.path), NOT_ALLOWED)
     return render_template(
         "neighbourhood/exchange/draft.html", place=place, form=form, extra=format_refusal_lines(refused)
@@ -88,7 +89,7 @@ def _draft_page(place: Place, form: forms.Agreement, refused: Refused | None = N
 @bp.post("/c/<place>/partners/new")
 @allow("partner.draft")
 def draft_partner_post(place: str) -> Any:
-    """Draw it up."""
+    """Create a draft partner agreement."""
     community, form = places.community(place), forms.Agreement()
     return handle_form(
         form,
@@ -112,17 +113,18 @@ def draft_partner_post(place: str) -> Any:
 @bp.get("/partners/<code>")
 @allow("exchange.read")
 def partner(code: str) -> Any:
-    """One partner: what was agreed, what it offers, what it did."""
+    """Show a partner's agreement, offers and claimed needs."""
     return _partner_page(queries.partner(code))
 
 
 def _partner_page(
     row: Partner, refused: Refused | None = None, resource: Any = None, ending: Any = None
 ) -> str:
+    """Render a partner's page with the forms available to the viewer."""
     who = get_actor_or_none()
     own = who is not None and who.person_id == row.person_id
     committee = may(who, "partner.draft", row.place_id, row.path)
-    require(row.signed_at or own or committee, rules.NO_PARTNER)  # what nobody signed is no agreement
+    require(row.signed_at or own or committee, rules.NO_PARTNER)  # an unsigned draft is not public
     in_force = row.state == "in_force"
     ends = in_force and (own or (who is not None and who.holds(frozenset({"committee"}), row.path)))
     return render_template(
@@ -144,7 +146,7 @@ def _partner_page(
 @bp.post("/partners/<code>/sign")
 @allow("partner.sign")
 def sign_partner(code: str) -> Any:
-    """Agree to it: public from then on."""
+    """Sign a partner agreement, which publishes it."""
     return handle_form(
         None,
         lambda at: actions.sign(get_actor(), queries.partner(code), at),
@@ -157,7 +159,7 @@ def sign_partner(code: str) -> Any:
 @bp.post("/partners/<code>/decline")
 @allow("partner.sign")
 def decline_partner(code: str) -> Any:
-    """Do not."""
+    """Decline a draft partner agreement."""
     return handle_form(
         None,
         lambda at: actions.decline(get_actor(), queries.partner(code), at),
@@ -169,7 +171,7 @@ def decline_partner(code: str) -> Any:
 @bp.post("/partners/<code>/end")
 @allow("partner.end")
 def end_partner(code: str) -> Any:
-    """Before its day, with the reason."""
+    """End a partner agreement early, with a reason."""
     form = forms.Ending()
     return handle_form(
         form,
@@ -183,7 +185,7 @@ def end_partner(code: str) -> Any:
 @bp.post("/partners/<code>/offers")
 @allow("partner.offer")
 def offer(code: str) -> Any:
-    """One more resource."""
+    """Add a resource to a partner's offers."""
     form = forms.Resource()
     return handle_form(
         form,
@@ -197,7 +199,7 @@ def offer(code: str) -> Any:
 @bp.post("/partners/<code>/offers/<int:number>/withdraw")
 @allow("partner.offer")
 def withdraw_offer(code: str, number: int) -> Any:
-    """It is no longer to be had."""
+    """Withdraw one of a partner's offers."""
     forget_submissions()
     return handle_form(
         None,

@@ -1,1 +1,4 @@
-"""How a community is doing (考核评价): figures that are computed from what happened, never typed in."""
+"""Performance indicators (考核评价), computed from the records of each community and year.
+
+Owns the indicator definitions and stored turnout counts. Start with `rules.py`.
+"""

@@ -1,4 +1,4 @@
-"""The turnout of a round, counted once it is over."""
+"""Store the turnout of a finished voting round."""
 
 from __future__ import annotations
 
@@ -15,17 +15,18 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 
 Counted = dict[str, dict[str, Cell]]
-"""By part (``all``, ``grid``, ``age``) the cells by their keys."""
+"""Turnout cells by breakdown (``all``, ``grid``, ``age``) and key."""
 
 
 def keep_turnout(by: Actor, round_: Round, counted: Counted, now: datetime) -> None:
-    """Keep it as it may be shown, for ever."""
+    """Store a round's turnout permanently, with small cells suppressed."""
     permit(by, "round.keep_turnout", round_.place_id, round_.path)
     db.session.add_all(row for part, cells in counted.items() for row in _rows(round_.id, part, cells))
     journal.write_audit_entry(by, "round.keep_turnout", round_.ref, now)
 
 
 def _rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:
+    """Build the turnout rows of one breakdown, leaving `voted` empty in suppressed cells."""
     hidden = rules.hidden(cells) if part != "all" else ()
     return [
         TurnoutCell(

@@ -1,4 +1,4 @@
-"""The clock counts the turnout of each round that is over."""
+"""Scheduled job that counts the turnout of finished rounds."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from micro_projects.voting.rounds.models import Round
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Rounds whose turnout was not counted yet."""
+    """Yield a job item for each finished round whose turnout is not stored yet."""
     for round_id, since in queries.uncounted():
         yield Due(str(round_id), since)
 
 
 def count(due: Due) -> Counted:
-    """Count one, before the act: marks change no more."""
+    """Count a round's turnout. Runs before the write transaction, since participation can no longer change."""
     return queries.turnout(rounds.by_id(int(due.key)))
 
 
 def keep(due: Due, now: datetime, counted: Counted) -> None:
-    """Keep it."""
+    """Store the counted turnout of the round named by `due`."""
     actions.keep_turnout(CLOCK_ACTOR, rounds.by_id(int(due.key)), counted, now)
 
 

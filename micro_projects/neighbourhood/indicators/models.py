@@ -1,4 +1,4 @@
-"""Who voted, by grid and by age band: counted once when a round is over, kept as it may be shown."""
+"""Stored turnout by grid and age band, with small cells suppressed."""
 
 from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
@@ -8,7 +8,7 @@ from micro_projects.extensions import Base
 
 
 class TurnoutCell(Base):
-    """One cell of a round's turnout. Never counted anew: the difference of two counts would tell of one person."""
+    """One cell of a round's turnout. Never recounted: the difference between two counts could identify a person."""
 
     __tablename__ = "turnout_cell"
     __table_args__ = (
@@ -21,10 +21,10 @@ class TurnoutCell(Base):
     part: Mapped[str] = mapped_column(primary_key=True)
     """``all``, ``grid``, ``age``."""
     key: Mapped[str] = mapped_column(primary_key=True)
-    """A grid's code, a key of `roll.rules.AGE_BANDS`; empty: not known, or all."""
+    """A grid code or a key of `roll.rules.AGE_BANDS`; empty for unknown or for the total."""
     on_roll: Mapped[int]
     voted: Mapped[int | None]
-    """None: too few, or needed to hide others."""
+    """None if the cell is suppressed for privacy."""
 
 
 append_only("turnout_cell")

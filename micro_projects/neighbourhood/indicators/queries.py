@@ -1,4 +1,4 @@
-"""The figures of communities and years, each a fixed number of statements."""
+"""Queries that compute indicators per community and year, in a fixed number of statements."""
 
 from __future__ import annotations
 
@@ -36,11 +36,11 @@ from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
 
 YEARS = range(2020, 2100)
-"""For which a year's first minute is known to the statement."""
+"""The years whose start times are bound into the query."""
 
 DECIDED = frozenset(PROPOSAL.finals) - {"withdrawn", "merged"}
 ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
-"""Earlier releases left the day of first use when an acceptance fell: a project counts only in these states."""
+"""Project states that count as in use. Earlier releases kept `in_use_on` after an acceptance was overturned."""
 
 
 class Year(NamedTuple):
@@ -54,23 +54,28 @@ class Year(NamedTuple):
 
 
 def of_years(*conditions: ColumnElement[bool]) -> Sequence[Year]:
-    """Every community and year that `conditions` let through, by code, the newest year first: five statements."""
+    """Return the indicators of every community and year matching `conditions`, by code, newest year first (five
+    queries).
+    """
     return _read(db.session.execute(_select(YEARS, *conditions)).all())
 
 
 def of_year(year: int, also_before: str = "") -> Sequence[Year]:
-    """The same of one year, and of the year before of the community with this code."""
+    """Return all communities' indicators for `year`, plus the previous year's for the community coded
+    `also_before`.
+    """
     return _read(db.session.execute(*_of_year(also_before, year=year)).all())
 
 
 @built_once
 def _of_year(code: str, *, year: int) -> Executable:
-    """Each year that the statement knows is a dozen values to bind."""
+    """Build the indicator query for one year, binding only adjacent years as each adds a dozen parameters."""
     known = range(year - 1, year + 2) if year in YEARS else YEARS
     return _select(known, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code)))
 
 
 def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
+    """Build the query for indicator counts, one row per cycle matching `conditions`."""
     return (
         select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *_counts(years_).values())
         .join(_HERE, _HERE.id == Cycle.id)
@@ -81,6 +86,7 @@ def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
 
 
 def _read(rows: Sequence[Any]) -> Sequence[Year]:
+    """Convert indicator query rows to `Year` values, adding financial totals and timeliness figures."""
     ids, at = [row[0] for row in rows], now()
     days, totals = _days(ids), load_totals(ids)
     postings, milestones = timeliness.check_postings(ids, at), timeliness.check_milestones(ids, at)
@@ -111,25 +117,25 @@ def _name_totals(totals: Totals) -> dict[str, int]:
 
 
 def of_place(place_id: int) -> ColumnElement[bool]:
-    """The condition that it is this community's."""
+    """Build the filter for `of_years` that selects one community."""
     return _HERE.place_id == place_id
 
 
 def years() -> Sequence[int]:
-    """The years of which there are figures, newest first."""
+    """Return the years that have indicators, newest first."""
     query = select(Cycle.year).where(Cycle.pack_hash.is_not(None)).distinct().order_by(Cycle.year.desc())
     return db.session.scalars(query).all()
 
 
 _HERE = get_alias(SubjectRow, "of the cycle at hand")
-"""The cycle's own row."""
+"""The subject row of the cycle being counted."""
 
 
 @lru_cache(maxsize=4)
 def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
-    """What is counted, as questions about the cycle at hand."""
+    """Build the count subqueries by indicator key, each correlated with the outer query's cycle."""
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
-    # an urgent one is a project before the council has decided on it
+    # An urgent proposal becomes a project before the council decides on it.
     born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
     later = aliased(Proposal)
     carried = select(later.id).where(later.carried_from_id == Proposal.id).correlate(Proposal).exists()
@@ -148,7 +154,7 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         "of_approved": _of_cycle(
             Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), born), ~carried
         ),
-        # asked for as equal, all that were ever upheld would be read for each cycle
+        # An equality test would scan all upheld objections for each cycle.
         "objections_upheld": _asked(_objections().where(decided, Objection.state != "settled")),
         "of_objections_upheld": _asked(_objections().where(decided)),
         "matters_solved": _of_place(Matter, reported, Matter.state.in_(("solved", "closed"))),
@@ -161,24 +167,29 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
 
 
 def _asked(query: Select[Any]) -> ScalarSelect[Any]:
+    """Turn `query` into a scalar subquery correlated with the outer cycle."""
     return query.correlate(Cycle).scalar_subquery()
 
 
 def _objections() -> Select[int]:
+    """Build a count of objections joined to their notices."""
     return select(func.count(Objection.id)).join(Notice, Notice.id == Objection.notice_id)
 
 
 def _of_cycle(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
+    """Build a subquery counting the outer cycle's `model` rows that match `where`."""
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.id)
     return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == model.KIND, *where))
 
 
 def _of_project(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
+    """Build a subquery counting matching `model` rows that belong to the outer cycle's projects."""
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.project_id)
     return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project", *where))
 
 
 def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
+    """Build a subquery counting matching `model` rows in the outer cycle's community."""
     query, at = select(func.count(model.id)), model
     if issubclass(model, IsSubject):
         query = query.join(SubjectRow, SubjectRow.id == model.id).where(SubjectRow.kind == model.KIND)
@@ -187,7 +198,7 @@ def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
 
 
 def _newest_word(years_: range) -> ColumnElement[bool]:
-    """Whoever rates a service anew in a year counts once."""
+    """Build the SQL condition that a rating is its author's latest for that service in the cycle's year."""
     later = aliased(ServiceRating)
     same = and_(later.code == ServiceRating.code, later.person_id == ServiceRating.person_id)
     newer = select(later.id).where(same, later.id > ServiceRating.id, _in_year(later.at, years_))
@@ -195,13 +206,14 @@ def _newest_word(years_: range) -> ColumnElement[bool]:
 
 
 def _in_year(at: Any, years_: range) -> ColumnElement[bool]:
+    """Build the SQL condition that timestamp `at` falls in the outer cycle's calendar year."""
     first = {year: datetime(year, 1, 1, tzinfo=ZONE) for year in years_}
     following = {year: first[year + 1] for year in years_[:-1]}
     return and_(at >= case(first, value=Cycle.year), at < case(following, value=Cycle.year))
 
 
 def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
-    """By cycle, the days from a proposal to its use."""
+    """Return, by cycle id, the days from submission to first use of each project."""
     found: dict[int, list[int]] = {}
     rows: Any = db.session.execute(*_select_days(cycle_ids))
     for cycle_id, submitted_at, in_use_on in rows:
@@ -211,6 +223,7 @@ def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
 
 @built_once
 def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None, date | None]:
+    """Build the query for submission and first-use dates of the cycles' accepted projects."""
     return (
         select(SubjectRow.cycle_id, Proposal.submitted_at, Project.in_use_on)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -226,14 +239,15 @@ def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None
 
 
 def _between(submitted_at: datetime, in_use_on: date) -> int:
+    """Return the number of days from submission to first use."""
     return (in_use_on - submitted_at.astimezone(ZONE).date()).days
 
 
-# -- turnout ----------------------------------------------------------------------------------------------
+# Turnout
 
 
 class Shown(NamedTuple):
-    """One line of a year's turnout; `voted` is None where too few are behind it."""
+    """One row of a turnout table; `voted` is None if suppressed for privacy."""
 
     part: str
     key: str
@@ -243,12 +257,13 @@ class Shown(NamedTuple):
 
 
 def cells(place_code: str, year: int) -> Sequence[Shown]:
-    """The turnout of a community's vote by grid and age band: one statement."""
+    """Return the turnout by grid and age band of a community's latest round in `year`."""
     return [Shown(*row) for row in db.session.execute(*_cells(f"{place_code}-{year}"))]
 
 
 @built_once
 def _cells(code: str) -> Executable:
+    """Build the query for the turnout cells of the latest valid round of the cycle with this code."""
     newest = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
     cycle = aliased(SubjectRow)
     newest = newest.join(cycle, cycle.id == SubjectRow.cycle_id)
@@ -262,7 +277,7 @@ def _cells(code: str) -> Executable:
 
 
 def uncounted() -> Sequence[tuple[int, datetime]]:
-    """Rounds that are over, whose turnout was not counted, with when they closed."""
+    """Return (round id, closing time) for finished rounds with no stored turnout."""
     counted = select(TurnoutCell.round_id).where(TurnoutCell.round_id == Round.id).exists()
     query = (
         select(Round.id, Round.closes_at)
@@ -273,7 +288,7 @@ def uncounted() -> Sequence[tuple[int, datetime]]:
 
 
 def turnout(round_: Round) -> dict[str, dict[str, Cell]]:
-    """Who of the frozen roll voted, counted in one statement; by age band only where each resident votes."""
+    """Count eligible and actual voters of a round in total, by grid and (for per-resident voting) by age band."""
     came = channel_of(RoundVoter.round_id, RoundVoter.entry_id)
     query = (
         select(Place.code, RollEntry.age_band, func.count(), func.count(came))

@@ -1,4 +1,4 @@
-"""What is measured, how figures are put together, and which of them are too small to be shown: pure."""
+"""Pure rules for indicators: definitions, aggregation and suppression of small counts."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
 FEWEST = 5
-"""Fewer people than these are not counted in public: neither who took part nor who did not."""
+"""The smallest group, of participants or non-participants, whose count may be published."""
 
 NO_YEAR = Refusal(
     "no_indicators",
@@ -22,15 +22,15 @@ NO_YEAR = Refusal(
 
 
 class Indicator(NamedTuple):
-    """One line of the page."""
+    """The definition of one indicator."""
 
     code: str
-    """As the data file calls it."""
+    """The identifier used in the CSV export."""
     kind: str
-    """``share``: so many of so many; ``money``; ``days``."""
+    """``share`` (a ratio), ``money`` or ``days``."""
     name: str
     about: str
-    """Its definition, as people read it."""
+    """The definition shown to readers."""
 
 
 INDICATORS = (
@@ -99,20 +99,20 @@ INDICATORS = (
     ),
 )
 OF_PEOPLE = ("services",)
-"""Shares of what single people said: left out of everything where these are too few."""
+"""Indicators based on individuals' answers, omitted when too few people answered."""
 
 
 @dataclass(frozen=True, slots=True)
 class Figures:
-    """What was counted of one community and year, or of several together."""
+    """Raw indicator counts for one community and year, or a sum of several."""
 
     counts: Mapping[str, int] = field(default_factory=dict)
-    """By an indicator's code: how many, or how many fen; by ``of_`` and the code: of how many."""
+    """Counts or amounts in fen by indicator code; denominators under ``of_<code>``."""
     days: Sequence[int] = ()
-    """From proposal to use, of each project."""
+    """Days from proposal to first use, per project."""
 
     def value(self, one: Indicator) -> Value | None:
-        """What the page shows; None where there is nothing to measure yet."""
+        """Return the value of an indicator, or None if there is nothing to measure yet."""
         if one.kind == "days":
             return Value(median_low(self.days), len(self.days)) if self.days else None
         if one.kind == "money":
@@ -122,30 +122,30 @@ class Figures:
 
 
 class Value(NamedTuple):
-    """One figure: a number, and of how many."""
+    """An indicator value with its optional denominator."""
 
     number: int
     of: int | None
 
     @property
     def percent(self) -> int | None:
-        """Rounded half up."""
+        """The ratio as a percentage rounded half up, or None without a denominator."""
         return (200 * self.number + self.of) // (2 * self.of) if self.of else None
 
     @property
     def money(self) -> Money:
-        """As money, for an indicator of that kind."""
+        """The number as `Money`, for money indicators."""
         return Money(self.number)
 
 
 def enough(counts: Mapping[str, int]) -> dict[str, int]:
-    """The counts without those of a few people: no page nor sum of pages tells them."""
+    """Return `counts` without the indicators based on fewer than `FEWEST` people."""
     few = {code for code in OF_PEOPLE if counts.get(f"of_{code}", 0) < FEWEST}
     return {code: number for code, number in counts.items() if code.removeprefix("of_") not in few}
 
 
 def together(every: Iterable[Figures]) -> Figures:
-    """All of them as one: sums, and the median over all projects."""
+    """Combine several `Figures` by summing their counts and pooling their durations."""
     counts: dict[str, int] = {}
     days: list[int] = []
     for one in every:
@@ -155,25 +155,25 @@ def together(every: Iterable[Figures]) -> Figures:
     return Figures(counts, days)
 
 
-# -- turnout by grid and age band --------------------------------------------------------------------------
+# Turnout by grid and age band
 
 
 class Cell(NamedTuple):
-    """Of so many on the roll so many voted."""
+    """The number of eligible voters in a group and how many voted."""
 
     on_roll: int
     voted: int
 
     @property
     def least(self) -> int:
-        """The smaller of those who did and those who did not."""
+        """The smaller of the numbers of voters and non-voters."""
         return min(self.voted, self.on_roll - self.voted)
 
 
 def hidden(cells: Mapping[str, Cell]) -> Collection[str]:
-    """The cells not shown beside their total: those of a few, and as many more as keep these from being figured out.
+    """Return the keys of turnout cells to suppress for privacy.
 
-    What all that is hidden adds up to can be told from the total; so that must not be of a few either.
+    Small cells are suppressed, plus enough others that they cannot be derived from the published total.
     """
     rest = sorted(cells, key=lambda key: (cells[key].least, cells[key].on_roll, key))
     out = [key for key in rest if cells[key].least < FEWEST]
@@ -184,5 +184,6 @@ def hidden(cells: Mapping[str, Cell]) -> Collection[str]:
 
 
 def _sum(cells: Iterable[Cell]) -> Cell:
+    """Add up turnout cells."""
     every = list(cells)
     return Cell(sum(one.on_roll for one in every), sum(one.voted for one in every))

@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 
 
 def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
-    """By cycle, whether each paper notice was posted on time. One that still can be is left out."""
+    """Return, by cycle id, whether each paper notice was posted on time. Those not yet due are omitted."""
     found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, published_at, version, posted_at in db.session.execute(*_select_postings(cycle_ids)):
         in_time = (posted_at or now) < posting_deadline(published_at, places.edition(version))
@@ -31,13 +31,14 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
 
 @built_once
 def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime | None]:
+    """Build the query for the cycles' timed notices, with the time each was first posted on paper."""
     first = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
     return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
 
 
 def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
-    """By cycle, whether each milestone was verified by its due date. One that still can be is left out."""
+    """Return, by cycle id, whether each milestone was verified by its due date. Those not yet due are omitted."""
     found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, due_on, verified_at in db.session.execute(*_select_milestones(cycle_ids)):
         in_time = not count_days_late(due_on, verified_at or now)
@@ -48,7 +49,10 @@ def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[
 
 @built_once
 def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, datetime | None]:
-    """Milestones that are paused or dropped before their date never become overdue, so they are not selected."""
+    """Build the query for submitted, verified and overdue milestones.
+
+    Those paused or dropped in time never become overdue.
+    """
     overdue = exists().where(
         Wait.project_id == Contract.project_id,
         Wait.what == "deliver",

@@ -1,4 +1,4 @@
-"""The figures of one community and year, and of all communities side by side; each with its file."""
+"""Indicator pages and CSV exports, for one community or all."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ COMPARED = (
     "matters_solved",
     "solved",
 )
-"""What communities are compared by: nothing that grows with their size."""
+"""Indicators used to compare communities; none depends on community size."""
 HEADINGS = ("place", "place_name", "year", "indicator", "indicator_name", "value", "of")
 PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那天）")}
 
@@ -37,7 +37,7 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那�
 @bp.get("/c/<place>/<int:year>/indicators")
 @allow("indicators.read")
 def indicators(place: str, year: int) -> Any:
-    """A community's year, beside the year before and the whole district."""
+    """Show a community's indicators for a year beside the previous year and the district total."""
     community = places.community(place)
     near = queries.of_year(year, place)
     own = {row.year: row.figures for row in near if row.code == place}
@@ -63,7 +63,7 @@ def indicators(place: str, year: int) -> Any:
 @bp.get("/indicators/<int:year>")
 @allow("indicators.read")
 def compared(year: int) -> Any:
-    """Every community of a year side by side."""
+    """Show all communities' indicators for a year side by side."""
     rows = require_found(queries.of_year(year) or None, NO_YEAR)
     shown = [one for one in INDICATORS if one.code in COMPARED]
     return render_template(
@@ -79,7 +79,7 @@ def compared(year: int) -> Any:
 @bp.get("/c/<place>/indicators.csv")
 @allow("indicators.read")
 def indicators_file(place: str) -> Any:
-    """All years of a community."""
+    """Download a community's indicators for all years as CSV."""
     community: Place = places.community(place)
     return _file(queries.of_years(queries.of_place(community.id)), f"{place}-indicators.csv")
 
@@ -87,17 +87,19 @@ def indicators_file(place: str) -> Any:
 @bp.get("/indicators.csv")
 @allow("indicators.read")
 def compared_file() -> Any:
-    """All years of every community."""
+    """Download every community's indicators for all years as CSV."""
     return _file(queries.of_years(), "indicators.csv")
 
 
 def _file(rows: Iterable[Year], name: str) -> Response:
+    """Return the indicators as a CSV download called `name`."""
     answer = Response(as_csv(HEADINGS, _lines(rows), "utf-8-sig"), mimetype="text/csv")
     save_as(answer, name)
     return answer
 
 
 def _lines(rows: Iterable[Year]) -> Iterator[tuple[Cell, ...]]:
+    """Yield one CSV row per community, year and indicator that has a value."""
     for row in rows:
         for one in INDICATORS:
             value = row.figures.value(one)
@@ -108,7 +110,7 @@ def _lines(rows: Iterable[Year]) -> Iterator[tuple[Cell, ...]]:
 
 
 def _parts(cells: Sequence[Shown]) -> list[tuple[str, list[tuple[str, Shown]]]]:
-    """The turnout's tables, each line with its name."""
+    """Group turnout cells into titled tables of (label, cell) rows."""
     return [
         (_(name), [(_named(cell), cell) for cell in cells if cell.part == part])
         for part, name in PARTS.items()
@@ -117,6 +119,7 @@ def _parts(cells: Sequence[Shown]) -> list[tuple[str, list[tuple[str, Shown]]]]:
 
 
 def _named(cell: Shown) -> str:
+    """Return the display label of a turnout cell's grid or age band."""
     if not cell.key:
         return str(_("没有登记"))
     if cell.part == "grid":

@@ -1,1 +1,5 @@
-"""The lists (清单): what each unit must do, within how long; which services there are, and for whom."""
+"""Duty lists and service lists (清单).
+
+A duty list says which unit handles which problem and how fast; a service list says what is offered and to whom.
+Both are imported from spreadsheets and published in editions. Start with `models.py`.
+"""

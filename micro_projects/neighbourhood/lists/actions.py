@@ -1,4 +1,4 @@
-"""Publishing an edition of a list, whole; saying how good a service is."""
+"""Actions for publishing a list edition and rating a service."""
 
 from __future__ import annotations
 
@@ -28,7 +28,11 @@ ACTS = {"duties": "list.publish_duties", "services": "list.publish_services"}
 
 
 def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: datetime) -> ListEdition:
-    """A new edition takes the place of the one before; what was dispatched by that keeps its line."""
+    """Publish and return a new edition of a duty or service list.
+
+    Requests already dispatched keep their old line. Raises `Refused` if the list is empty, unchanged or has
+    duplicate names.
+    """
     permit(by, ACTS[kind], place.id, place.path)
     require(entries, rules.EMPTY)
     names = [entry.name for entry in entries]
@@ -62,7 +66,7 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
 
 
 def rate(by: Actor, code: str, word: str, now: datetime) -> None:
-    """Somebody who lives where a service is for everybody says how good it is; they may change their mind."""
+    """Record a resident's rating of a listed service in their area. Their latest rating counts."""
     line, edition, place, gone = queries.by_code(code)
     require(edition.kind == "services" and word in rules.RATINGS, rules.NO_LINE)
     require(not gone, rules.TAKEN_OFF)

@@ -1,4 +1,4 @@
-"""Forms of the lists: shape only."""
+"""Forms for duty and service lists."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.web.forms import FileOrRows, Form, pasted_rows, require_choi
 
 
 class ListFile(Form):
-    """A list's table."""
+    """Form for uploading or pasting a list."""
 
     file = FileField(
         _l("清单文件"),
@@ -23,7 +23,7 @@ class ListFile(Form):
 
 
 class Rating(Form):
-    """How good a service is."""
+    """Form for rating a service."""
 
     word = RadioField(
         _l("您用过吗？觉得怎么样？"),

@@ -1,4 +1,4 @@
-"""The lists a place publishes: each edition whole and never changed. And what residents say of a service."""
+"""Models for immutable list editions, their lines and residents' service ratings."""
 
 from datetime import datetime
 
@@ -11,11 +11,12 @@ from micro_projects.neighbourhood.lists.rules import KINDS, LEVELS, RATINGS
 
 
 def _one_of(column: str, codes: object) -> str:
+    """Return SQL text requiring `column` to be one of `codes`."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
 
 class ListEdition(Base):
-    """One edition of a list (清单) of a place, in force there and below until the next; the nearest place's counts."""
+    """One edition of an area's list (清单). It applies to sub-areas too, unless they have their own."""
 
     __tablename__ = "list_edition"
     __table_args__ = (
@@ -47,21 +48,21 @@ class ListLine(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     edition_id: Mapped[int] = mapped_column(ForeignKey("list_edition.id"), index=True)
     code: Mapped[str]
-    """``FT-LH-S3``: the same in every edition that has a line of that name."""
+    """A code such as ``FT-LH-S3``, stable across editions for the same name."""
     name: Mapped[str]
     said: Mapped[str]
-    """What residents call it: words, parted as `rules.BETWEEN` knows."""
+    """Everyday keywords for the line, separated as in `rules.BETWEEN`."""
     unit: Mapped[str]
-    """Who does it, by name."""
+    """The name of the responsible unit."""
     level: Mapped[str]
-    """Of a duty: a key of `rules.LEVELS`, where it is handled."""
+    """For a duty: the handling level, a key of `rules.LEVELS`."""
     helper: Mapped[str]
-    """Of a duty: the level that handles it as well."""
+    """For a duty: the assisting level."""
     days: Mapped[int | None]
-    """Of a duty: working days until the answer."""
+    """For a duty: working days allowed for an answer."""
     ground: Mapped[str]
     added: Mapped[bool]
-    """Of a service: beyond what is owed to everybody (增益性)."""
+    """For a service: whether it goes beyond the basic entitlement (增益性)."""
     whom: Mapped[str]
     how: Mapped[str]
     spot: Mapped[str]
@@ -69,7 +70,7 @@ class ListLine(Base):
 
 
 class ServiceRating(Base):
-    """What somebody on the roll says of a service (评价); their newest word counts."""
+    """A resident's rating (评价) of a service; their latest one counts."""
 
     __tablename__ = "service_rating"
     __table_args__ = (
@@ -79,9 +80,9 @@ class ServiceRating(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str]
-    """The line's."""
+    """The code of the rated list line."""
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
-    """The community of whoever says it."""
+    """The rater's community."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     word: Mapped[str]
     at: Mapped[datetime]

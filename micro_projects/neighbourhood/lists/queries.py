@@ -1,4 +1,4 @@
-"""Reading the lists in force: a place's own, else the nearest above it."""
+"""Queries for the lists in force: an area's own, or else the nearest ancestor's."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class InForce(NamedTuple):
 
 
 def in_force(path: str, kind: str) -> InForce | None:
-    """The list that counts in the place of `path`: one statement."""
+    """Return the list of `kind` that applies to the area at `path` (its own or an ancestor's), or None."""
     query = (
         select(ListEdition, Place)
         .join(Place, Place.id == ListEdition.place_id)
@@ -37,36 +37,39 @@ def in_force(path: str, kind: str) -> InForce | None:
 
 
 def newest(place_id: int, kind: str) -> ListEdition | None:
-    """The newest edition that a place itself published."""
+    """Return the newest list edition published by the area itself, or None."""
     query = select(ListEdition).where(ListEdition.place_id == place_id, ListEdition.kind == kind)
     return db.session.scalar(query.order_by(ListEdition.number.desc()).limit(1))
 
 
 def lines(edition_id: int) -> Sequence[ListLine]:
-    """An edition's lines, as the table had them."""
+    """Return an edition's lines in their original order."""
     query = select(ListLine).where(ListLine.edition_id == edition_id)
     return db.session.scalars(query.order_by(ListLine.id)).all()
 
 
 def lines_but(edition_id: int, codes_: Collection[str], most: int) -> Sequence[ListLine]:
-    """The first of an edition's lines that have none of these codes."""
+    """Return the first `most` lines of an edition whose codes are not in `codes_`."""
     query = select(ListLine).where(ListLine.edition_id == edition_id, ListLine.code.not_in(codes_))
     return db.session.scalars(query.order_by(ListLine.id).limit(most)).all()
 
 
 def duties(path: str) -> Sequence[ListLine]:
-    """What is dispatched by in the place of `path`; nothing without a list: two statements."""
+    """Return the lines of the duty list in force at `path`; empty if there is none."""
     standing = in_force(path, "duties")
     return lines(standing.edition.id) if standing else []
 
 
 def line(line_id: int | None) -> ListLine | None:
-    """A line by its key, of whichever edition."""
+    """Return the list line with this id, or None."""
     return db.session.get(ListLine, line_id) if line_id is not None else None
 
 
 def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
-    """The newest line of a code, where it stands, and whether it was taken off since; refused (404) without one."""
+    """Return the newest line with this code, its edition, its area and whether it has since been removed.
+
+    Raises `Refused` (404) if there is none.
+    """
     later = get_alias(ListEdition, "later")
     gone = exists().where(
         later.place_id == ListEdition.place_id,
@@ -86,18 +89,19 @@ def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
 
 
 def codes(place_id: int, kind: str) -> dict[str, str]:
-    """Name → code of every line that a place's lists of a kind ever had."""
+    """Return name to code for every line in any edition of an area's list."""
     query = select(ListLine.name, ListLine.code).join(ListEdition, ListEdition.id == ListLine.edition_id)
     query = query.where(ListEdition.place_id == place_id, ListEdition.kind == kind)
     return {row.name: row.code for row in db.session.execute(query)}
 
 
 def ratings(codes: Sequence[str]) -> Mapping[str, Mapping[str, int]]:
-    """Code → how many people say which word of it now: one statement."""
+    """Return, by service code, how many people currently give each rating."""
     return _counted(ServiceRating.code.in_(codes)) if codes else {}
 
 
 def _counted(which: ColumnElement[bool]) -> dict[str, dict[str, int]]:
+    """Count each person's latest rating among those matching `which`, by service code and rating."""
     last = (
         select(func.max(ServiceRating.id)).where(which).group_by(ServiceRating.code, ServiceRating.person_id)
     )
@@ -113,12 +117,12 @@ def _counted(which: ColumnElement[bool]) -> dict[str, dict[str, int]]:
 
 
 def own_word(code: str, person_id: int) -> str:
-    """What somebody said of a service last; empty for nothing."""
+    """Return the person's latest rating of a service, or an empty string."""
     query = select(ServiceRating.word).where(ServiceRating.code == code, ServiceRating.person_id == person_id)
     return db.session.scalar(query.order_by(ServiceRating.id.desc()).limit(1)) or ""
 
 
 def same_lines(line_id: int | None) -> Select[int]:
-    """For another statement: the keys that a line has in all editions."""
+    """Build a subquery for the ids that a list line has across all editions."""
     one = get_alias(ListLine, "one")
     return select(ListLine.id).join(one, one.code == ListLine.code).where(one.id == line_id)

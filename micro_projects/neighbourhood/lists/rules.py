@@ -1,4 +1,4 @@
-"""The lists: their levels, how a line is found by what a resident writes, which code it keeps. Pure."""
+"""Pure rules for lists: levels, matching text to a line, and stable line codes."""
 
 from __future__ import annotations
 
@@ -11,20 +11,20 @@ from micro_projects.kernel.text import bigrams
 
 KINDS = {"duties": N_("责任清单"), "services": N_("服务清单")}
 LETTERS = {"duties": "D", "services": "S"}
-"""What a line's code has behind its place's."""
+"""The letter that follows the area code in a line's code."""
 LEVELS = {
     "grid": N_("网格"),
     "worker": N_("社区"),
     "officer": N_("街道"),
     "district": N_("区"),
 }
-"""The four levels, by the office that answers there (`neighbourhood.service_requests.rules.OFFICES`)."""
+"""The four handling levels, keyed by staff role (`neighbourhood.service_requests.rules.OFFICES`)."""
 RATINGS = {"good": N_("好用"), "fair": N_("一般"), "poor": N_("不好用")}
 MOST_LINES = 500
 BETWEEN = re.compile(r"[\s、，,；;/]+")
-"""What offices put between the words that residents use."""
+"""Separators between keywords."""
 LIKE = 0.5
-"""The share of a name's pairs of characters that words must hold to mean it."""
+"""The share of a name's character pairs that a text must contain to match it."""
 
 NO_LINE = Refusal("no_list_line", N_("清单里没有这一项。"), N_("请回到清单查找。"), 404)
 TAKEN_OFF = Refusal("list_line_taken_off", N_("这项服务已经撤下，不能再评价。"), N_("请回到清单查找。"))
@@ -42,7 +42,7 @@ UNCHANGED = Refusal(
 
 
 class Line(Protocol):
-    """What is needed to find a line."""
+    """The attributes needed to match a list line against text."""
 
     @property
     def name(self) -> str: ...
@@ -54,9 +54,9 @@ L = TypeVar("L", bound=Line)
 
 
 def meant(text: str, lines: Iterable[L]) -> L | None:
-    """The one line that words speak of; none when no line fits, or several do equally well.
+    """Return the list line that best matches `text`, or None if none matches or several tie.
 
-    The longest word counts that is in the text as it stands; else the name of which most is in it.
+    The longest keyword found verbatim wins; failing that, the name with the most character pairs in the text.
     """
     scores = [(_score(text, line), line) for line in lines]
     best = max((score for score, _ in scores), default=0.0)
@@ -65,6 +65,7 @@ def meant(text: str, lines: Iterable[L]) -> L | None:
 
 
 def _score(text: str, line: Line) -> float:
+    """Score how well `text` matches a line: above 1 for a keyword hit, up to 1 for a partial name, 0 for none."""
     words = [word for word in (line.name, *BETWEEN.split(line.said)) if word and word in text]
     if words:
         return 1.0 + max(map(len, words))
@@ -74,7 +75,7 @@ def _score(text: str, line: Line) -> float:
 
 
 def coded(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:
-    """A code for each name: the one it has in an earlier edition (`known`: code by name), else the next free."""
+    """Return a line code for each name: its existing one from `known`, or else the next unused."""
     start = f"{place}-{LETTERS[kind]}"
     taken = max((int(code.removeprefix(start)) for code in known.values()), default=0)
     codes = []

@@ -1,4 +1,4 @@
-"""The two tables that a list is brought in as. Pure."""
+"""Spreadsheet formats for importing and exporting duty and service lists."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ NOT_DAYS = N_("“%(column)s”写的是“%(typed)s”，要写 1 到 60 的工
 
 
 class Entry(NamedTuple):
-    """One line as a table gives it; a duty has no `whom`, a service no `level`."""
+    """One imported list row; a duty has no `whom`, a service no `level`."""
 
     name: str
     said: str = ""
@@ -36,12 +36,14 @@ class Entry(NamedTuple):
 
 
 def _short(typed: str) -> str:
+    """Return the cell text, or raise `CellError` if it is too long."""
     if len(typed) > LONGEST:
         raise CellError(TOO_LONG, typed, most=LONGEST)
     return typed
 
 
 def _days(typed: str) -> int:
+    """Parse a number of working days from 1 to 60, or raise `CellError`."""
     if not typed.isascii() or not typed.isdigit() or not 1 <= int(typed) <= 60:
         raise CellError(NOT_DAYS, typed)
     return int(typed)
@@ -104,7 +106,7 @@ TABLES = {"duties": DUTIES, "services": SERVICES}
 
 
 def written(kind: str, entries: Iterable[Any]) -> str:
-    """A list as a table: what is published, and what the next edition is made from."""
+    """Return list entries as CSV text, in the format used for both publishing and import."""
     columns = TABLES[kind].columns
     text = StringIO()
     out = csv.writer(text)
@@ -115,4 +117,5 @@ def written(kind: str, entries: Iterable[Any]) -> str:
 
 
 def _cell(column: Column, value: Any) -> str:
+    """Format a value as a CSV cell, using the column's label for coded values."""
     return "" if value is None else quoted(str(column.kind.words.get(value, value)))

@@ -1,4 +1,4 @@
-"""The lists: read, searched, brought in as a table, a service rated."""
+"""Views for reading, exporting and importing lists and for rating services."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ KIND = "<any(duties, services):kind>"
 @bp.get(f"/c/<place>/{KIND}")
 @allow("list.read")
 def list_page(place: str, kind: str) -> Any:
-    """A list in force: what it says of every line, in the words of whoever looks for something."""
+    """Show the duty or service list in force in an area."""
     here = places.place(place)
     standing = queries.in_force(here.path, kind)
     rows = queries.lines(standing.edition.id) if standing else []
@@ -59,7 +59,7 @@ def list_page(place: str, kind: str) -> Any:
 @bp.get(f"/c/<place>/{KIND}.csv")
 @allow("list.read")
 def list_file(place: str, kind: str) -> Response:
-    """The list in force as a table; without one the headings: a sample."""
+    """Download the list in force as CSV; with no list, only the headings, as a template."""
     standing = queries.in_force(places.place(place).path, kind)
     rows = queries.lines(standing.edition.id) if standing else []
     answer = Response("\ufeff" + table.written(kind, rows), mimetype="text/csv")
@@ -70,14 +70,14 @@ def list_file(place: str, kind: str) -> Response:
 @bp.get("/lists/<code>")
 @allow("list.read")
 def line_page(code: str) -> Any:
-    """One duty or service."""
+    """Show one duty or service from a list."""
     return _line_page(code, Rating(formdata=None))
 
 
 @bp.post("/lists/<code>/rate")
 @allow("list.rate")
 def rate(code: str) -> Any:
-    """How good a service is."""
+    """Save the current user's rating of a service."""
     form = Rating()
     return handle_form(
         form,
@@ -88,6 +88,7 @@ def rate(code: str) -> Any:
 
 
 def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
+    """Render a list line with its ratings and, for a local resident, the rating form."""
     line, edition, place, gone = queries.by_code(code)
     who = get_actor_or_none()
     home = next((r for r in who.rolls if r.path.startswith(place.path)), None) if who else None
@@ -106,26 +107,26 @@ def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
     )
 
 
-# -- bringing a new edition ------------------------------------------------------------------------------
+# Importing a new edition
 
 
 @bp.get(f"/c/<place>/{KIND}/bring")
 @allow("list.bring")
 def bring(place: str, kind: str) -> Any:
-    """Choose the table."""
+    """Show the upload form for a new list edition."""
     return _choosing(_mine(place, kind), kind)
 
 
 @bp.post(f"/c/<place>/{KIND}/bring")
 @allow("list.bring")
 def bring_post(place: str, kind: str) -> Any:
-    """Read it, show how it was read and what becomes public; one more press puts it in force."""
+    """Parse an uploaded list and show a preview or its errors; publish it once confirmed."""
     here, form, said, sheet = _mine(place, kind), ListFile(), read_column_choices(TABLES[kind]), TABLES[kind]
     if "token" not in request.form and not form.validate():
         return _choosing(here, kind, form), 422
     try:
         data, token = pending_files.read_upload(form.file, f"{kind}-{here.id}")
-    except Refused as refused:  # kept too long
+    except Refused as refused:  # the pending upload has expired
         form.file.errors = format_refusal_lines(refused)
         return _choosing(here, kind, form), refused.refusal.status
     try:
@@ -144,7 +145,7 @@ def bring_post(place: str, kind: str) -> Any:
 def _taken_over(
     here: Place, kind: str, entries: Sequence[Entry], form: ListFile, understood: ImportPreview, token: str
 ) -> Any:
-    """Put it in force, once it was shown how it was read."""
+    """Publish the imported entries if their preview was confirmed; otherwise render the preview."""
     try:
         with publish() as at:
             actions.publish(get_actor(), here, kind, entries, at)
@@ -169,6 +170,7 @@ def _taken_over(
 
 
 def _mine(code: str, kind: str) -> Place:
+    """Return the area with this code. Raises `Refused` unless the user may publish its list of `kind`."""
     here = places.place(code)
     require(may(get_actor(), actions.ACTS[kind], here.id, here.path), NOT_ALLOWED)
     return here
@@ -182,6 +184,7 @@ def _choosing(
     asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
+    """Render the list upload form with any row errors and column questions."""
     return render_template(
         "neighbourhood/lists/bring.html",
         place=place,

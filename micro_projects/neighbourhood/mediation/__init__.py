@@ -1,1 +1,4 @@
-"""Mediation (人民调解) and the community's legal counsel (一社区一法律顾问): read by those concerned alone."""
+"""Confidential mediation (人民调解) and legal advice (一社区一法律顾问).
+
+Cases are encrypted and readable only by their participants. Start with `rules.py`, then `sealing.py`.
+"""

@@ -1,4 +1,4 @@
-"""Who may do what. That a case is somebody's, `queries.case` sees to: for everybody else there is none."""
+"""Permissions for mediation and legal advice. `queries.case` restricts each case to its participants."""
 
 from micro_projects.web.access import ANYONE, ON_ROLL, SIGNED_IN, THE_CLOCK, role
 

@@ -1,4 +1,4 @@
-"""Asking for a mediation, answering an invitation, and agreeing on who mediates."""
+"""Actions for requesting mediation, answering an invitation and choosing a mediator."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Mediation:
-    """Somebody asks for it, and gets an invitation to hand to the other party: nobody is looked up."""
+    """Create and return a mediation case, with an invitation code for the requester to hand to the other party."""
     permit(by, "mediation.request", place.id, place.path)
     require(kind in rules.KINDS and clean_paragraphs(text), rules.SAYS_NOTHING)
     code = base32.generate_code(rules.CODE_LENGTH)
@@ -51,7 +51,10 @@ def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Med
 
 
 def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Mediation:
-    """The other party has the code: they take part, or do not want to."""
+    """Accept or refuse the invitation with code `typed` and return its mediation.
+
+    Raises `Refused` for an unknown code or the actor's own.
+    """
     permit(by, "mediation.join", 0, "")
     mediation = require_found(queries.invited(base32.normalize_code(typed)), rules.NO_CODE)
     there = queries.parts(mediation.id)
@@ -70,7 +73,7 @@ def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Me
 
 
 def _propose(mediation: Mediation, now: datetime) -> None:
-    """The next mediator without a conflict, for both to accept; without one it ends, and says where to go."""
+    """Propose the next mediator with no conflict of interest; end the case if there is none."""
     there = queries.parts(mediation.id)
     for part in there:
         part.said = None
@@ -90,11 +93,11 @@ def _propose(mediation: Mediation, now: datetime) -> None:
 
 
 def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
-    """A party accepts who is proposed, or asks for another; with both it begins."""
+    """Record a party's acceptance or rejection of the proposed mediator. Mediation begins once both accept."""
     permit(by, "mediation.speak", 0, "")
     mediation, mine = case.mediation, case.mine
     require(mediation.state == "choosing" and mine.part in rules.PARTIES and mine.said is None, rules.NOT_NOW)
-    if _replace(mediation, now):  # the clock has not seen it yet
+    if _replace(mediation, now):  # the scheduler has not replaced them yet
         return
     note(mediation, "accept" if agreed else "reject", by.id, now)
     if not agreed:
@@ -110,7 +113,7 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
 
 
 def recuse(by: Actor, case: Case, now: datetime) -> None:
-    """The mediator has to do with it after all: somebody else is proposed."""
+    """Recuse the actor as mediator of the case and propose another."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
     note(case.mediation, "recuse", by.id, now)
@@ -120,13 +123,13 @@ def recuse(by: Actor, case: Case, now: datetime) -> None:
 
 
 def replace_mediator(by: Actor, mediation: Mediation, now: datetime) -> None:
-    """The term of who was proposed or mediates has ended: somebody else is proposed. The clock."""
+    """Replace a mediator whose term has ended. Called by the scheduler."""
     permit(by, "mediation.keep_time", 0, "")
     require(_replace(mediation, now), rules.NOT_DUE)
 
 
 def _replace(mediation: Mediation, now: datetime) -> bool:
-    """Whether there was a mediator out of office."""
+    """Replace the case's mediator if their term has ended; return whether it had."""
     gone = next(iter(queries.out_of_office(now, mediation.id)), None)
     if gone is None:
         return False
@@ -144,16 +147,18 @@ def _replace(mediation: Mediation, now: datetime) -> bool:
 
 
 def _set_aside(case: Case) -> None:
+    """Mark the current mediator as removed from the case."""
     for part in case.parts:
         if part.part == "mediator":
             part.part = "aside"
     db.session.flush()
 
 
-# -- parts of every act ----------------------------------------------------------------------------------
+# Helpers
 
 
 def _add_part(mediation: Mediation, part: str, person_id: int) -> None:
+    """Add a participant to the mediation, with their identity encrypted."""
     sealed = sealing.seal(mediation.key, {"person": person_id})
     row = MediationPart(
         mediation_id=mediation.id, part=part, who=sealing.hash_person_id(person_id), person=sealed, said=None
@@ -163,18 +168,21 @@ def _add_part(mediation: Mediation, part: str, person_id: int) -> None:
 
 
 def _person(mediation: Mediation, part: MediationPart) -> int:
+    """Decrypt and return a participant's person id."""
     return int(sealing.opened(mediation.key, part.person)["person"])
 
 
 def note(mediation: Mediation, act: str, by: int | None, now: datetime, text: str = "", **more: str) -> None:
-    """One line of the course, sealed with who said it."""
+    """Append an encrypted entry, including its author, to the mediation's history."""
     sealed = sealing.seal(mediation.key, {"act": act, "by": by, "text": text, **more})
     db.session.add(MediationLine(mediation_id=mediation.id, sealed=sealed, at=now))
     db.session.flush()
 
 
 def step(mediation: Mediation, act: str, now: datetime, due_at: datetime | None = None) -> None:
-    """Move on, journalled without whose it is; what has ended is forgotten some years later."""
+    """Apply transition `act` with an anonymous audit entry and set the next deadline (key destruction, if the case
+    ends).
+    """
     apply_transition(mediation, MACHINE, act, by=UNNAMED, at=now)
     over = mediation.state in MACHINE.finals
     mediation.due_at = now + rules.FORGOTTEN if over else due_at

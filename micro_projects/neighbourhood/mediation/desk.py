@@ -1,4 +1,4 @@
-"""Confidential cases on the desk of those they concern: parts of the one statement in `neighbourhood.desk`."""
+"""Mediation and legal advice tasks, as parts of the union query in `neighbourhood.desk`."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ LINES = {
 
 
 def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...]]]:
-    """Each: what waits, its token, no title, until when. `own`: what the actor is known by here."""
+    """Build the queries for the actor's confidential tasks; each selects kind, token, an empty title and deadline.
+
+    `own` is the keyed hash of the actor's id.
+    """
     own = sealing.hash_person_id(actor.id) if own is None else own
     cases = (
         select(literal("decide"), Mediation.token, literal(""), Mediation.due_at)

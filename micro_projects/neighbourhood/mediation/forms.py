@@ -1,4 +1,4 @@
-"""Forms of confidential cases: shape only. Browsers keep no draft of them."""
+"""Forms for mediation and legal advice. Browsers save no drafts of them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _SAY = _l("请写一两句话。")
 
 
 class Request(Form):
-    """What it is about."""
+    """Form for requesting mediation."""
 
     kind = RadioField(
         _l("纠纷或问题类型"),
@@ -28,7 +28,7 @@ class Request(Form):
 
 
 class Invitation(Form):
-    """The code that the other party was given."""
+    """Form for answering a mediation invitation by its code."""
 
     code = StringField(
         _l("邀请码"),
@@ -43,19 +43,19 @@ class Invitation(Form):
 
 
 class Say(Form):
-    """A word for the others."""
+    """Form for a message to the other participants."""
 
     text = TextAreaField(_l("想说的话"), [required(_SAY), at_most(rules.LONGEST)])
 
 
 class Sitting(Form):
-    """When and where the three meet."""
+    """Form for the time and place of a mediation meeting."""
 
     text = StringField(_l("什么时候、在哪里见面"), [required(), at_most(200)])
 
 
 class Agreement(Form):
-    """What both agreed on."""
+    """Form for drafting the settlement agreement."""
 
     text = TextAreaField(
         _l("双方商定的事"),
@@ -66,7 +66,7 @@ class Agreement(Form):
 
 
 class Failure(Form):
-    """No agreement, and where to turn."""
+    """Form for ending a mediation without agreement."""
 
     text = TextAreaField(
         _l("没有谈成，接下来可以怎么办"),
@@ -76,7 +76,7 @@ class Failure(Form):
 
 
 class Question(Form):
-    """To the legal counsel."""
+    """Form for a question to the legal counsel."""
 
     text = TextAreaField(
         _l("您的问题"),
@@ -86,6 +86,6 @@ class Question(Form):
 
 
 class Answer(Form):
-    """From the legal counsel."""
+    """Form for the legal counsel's answer."""
 
     text = TextAreaField(_l("答复"), [required(_SAY), at_most(rules.LONGEST)])

@@ -1,4 +1,4 @@
-"""What the clock does for confidential cases: what nobody did in time ends, is asked after, or is forgotten."""
+"""Scheduled jobs for confidential cases: deadlines, mediator replacement and key destruction."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ _A_TERM_ENDED = exists().where(RoleHolding.role.in_(rules.OFFICES), RoleHolding.
 
 
 def out_of_office(now: datetime) -> Iterator[Due]:
-    """Cases whose mediator's term has ended."""
+    """Yield a job item for each mediation whose mediator's term has ended."""
     for part in queries.out_of_office(now):
         yield Due(f"{part.mediation_id}:{part.id}", now)
 
 
 def replace(due: Due, now: datetime) -> None:
-    """Propose somebody else for one."""
+    """Propose a new mediator for the mediation named by `due`."""
     actions.replace_mediator(CLOCK_ACTOR, db.session.get_one(Mediation, int(due.key.partition(":")[0])), now)
 
 

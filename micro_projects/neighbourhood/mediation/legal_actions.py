@@ -1,4 +1,4 @@
-"""A resident asks the community's legal counsel, who answers in time."""
+"""Actions for residents' questions to the community's legal counsel."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.access import permit
 
 
 def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
-    """Read by who asks and the counsel alone."""
+    """Store and return an encrypted legal question, and notify the community's counsel."""
     permit(by, "legal.ask", place.id, place.path)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
     key = sealing.new_key()
@@ -44,7 +44,7 @@ def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
 
 
 def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime) -> None:
-    """What the law says, and what can be done."""
+    """Store the counsel's encrypted answer to a legal question and notify the asker."""
     permit(by, "legal.answer", place.id, place.path)
     require(row.answered_at is None, rules.ANSWERED)
     require(row.who != sealing.hash_person_id(by.id), rules.OWN_QUESTION)
@@ -56,7 +56,7 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
 
 
 def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
-    """Not answered in time: the committee is told that somebody waits. Years later: forgotten. The clock."""
+    """Handle a legal question's deadline: alert the committee if it is overdue, or destroy its key after retention."""
     permit(by, "legal.keep_time", row.place_id, "")
     require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)
     if row.answered_at is not None or row.late:

@@ -24,11 +24,12 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/legal/new")
 @allow("legal.ask")
 def ask_counsel(place: str) -> Any:
-    """The form."""
+    """Show the form for asking the legal counsel a question."""
     return _asking(places.community(place), forms.Question())
 
 
 def _asking(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
+    """Render the uncached legal question form with any error."""
     counsel = queries.counsel_for(get_actor().id, place, now())
     return secret_page(
         "ask.html", place=place, form=form, counsel=counsel, extra=format_refusal_lines(refused)
@@ -38,7 +39,7 @@ def _asking(place: Place, form: forms.Question, refused: Refused | None = None) 
 @bp.post("/c/<place>/legal/new")
 @allow("legal.ask")
 def ask_counsel_post(place: str) -> Any:
-    """Ask."""
+    """Submit a question to the legal counsel."""
     community, form = places.community(place), forms.Question()
     return handle_form(
         form,
@@ -52,11 +53,12 @@ def ask_counsel_post(place: str) -> Any:
 @bp.get("/legal/<token>")
 @allow("mediation.read")
 def legal_question(token: str) -> Any:
-    """The question with its answer."""
+    """Show a legal question and its answer to the asker or the counsel."""
     return _page(token, forms.Answer())
 
 
 def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any:
+    """Render a decrypted legal question, with the answer form if the viewer may answer."""
     row, place = queries.question(get_actor(), token)
     question, answer = sealing.opened(row.key, row.question), sealing.opened(row.key, row.answer)
     own = row.who == sealing.hash_person_id(get_actor().id)
@@ -77,10 +79,11 @@ def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any
 @bp.post("/legal/<token>")
 @allow("legal.answer")
 def answer_question(token: str) -> Any:
-    """Answer it."""
+    """Submit the counsel's answer to a legal question."""
     form = forms.Answer()
 
     def do(at: datetime) -> None:
+        """Save the answer inside the write transaction."""
         row, place = queries.question(get_actor(), token)
         legal_actions.answer(get_actor(), row, place, form.text.data, at)
 

@@ -1,4 +1,4 @@
-"""Mediations and legal questions: nothing of them is readable, nor whose they are, without the installation's key."""
+"""Models for mediations and legal questions. Content and identities are unreadable without the installation's key."""
 
 from datetime import datetime
 
@@ -14,7 +14,7 @@ _KINDS = f"kind IN ({', '.join(repr(key) for key in KINDS)})"
 
 
 class Mediation(HasState, Base):
-    """One case between two parties. What is in clear is what is counted in public."""
+    """A mediation between two parties. Only what the public statistics need is stored unencrypted."""
 
     __tablename__ = "mediation"
     __table_args__ = (CheckConstraint(_KINDS, name="kind"),)
@@ -22,19 +22,19 @@ class Mediation(HasState, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     token: Mapped[str] = mapped_column(unique=True)
-    """For addresses; random."""
+    """Random identifier used in URLs."""
     kind: Mapped[str]
     key: Mapped[bytes | None]
-    """Its data key, wrapped (`people.vault`); destroyed some years after its end."""
+    """The wrapped data key (`people.vault`); destroyed five years after the case ends."""
     code: Mapped[bytes | None] = mapped_column(unique=True)
     """Keyed hash of the invitation, while the other party has not answered it."""
     due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """When its present state ends by itself; of what has ended: when it is forgotten."""
+    """The deadline of the current state; for an ended case, when its key is destroyed."""
     ended_at: Mapped[datetime | None]
 
 
 class MediationPart(Base):
-    """Somebody who has to do with a case. Who it is only the key tells."""
+    """A participant in a mediation, with their identity encrypted."""
 
     __tablename__ = "mediation_part"
     __table_args__ = (
@@ -45,17 +45,17 @@ class MediationPart(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     mediation_id: Mapped[int] = mapped_column(ForeignKey("mediation.id"))
     part: Mapped[str]
-    """``aside``: a mediator whom a party did not want, or who stood aside; reads nothing."""
+    """``aside`` marks a rejected or recused mediator, who can no longer read the case."""
     who: Mapped[bytes] = mapped_column(index=True)
     """Keyed hash of the person."""
     person: Mapped[bytes]
-    """The person, sealed with the case's key."""
+    """The person id, encrypted with the case's key."""
     said: Mapped[bool | None]
-    """A party's answer to the question that is open: this mediator, this agreement, was it kept?"""
+    """A party's answer to the pending question (mediator, agreement or performance); None until given."""
 
 
 class MediationLine(Base):
-    """One line in the course of a case: who and what they said, sealed together. Written once."""
+    """An append-only history entry of a mediation, with author and text encrypted together."""
 
     __tablename__ = "mediation_line"
 
@@ -80,7 +80,7 @@ class LegalQuestion(Base):
     answer: Mapped[bytes | None]
     asked_at: Mapped[datetime]
     due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """Until when it is to be answered; of one that was, or is late: when it is forgotten."""
+    """The answer deadline; once answered or late, when the key is destroyed."""
     late: Mapped[bool]
     answered_at: Mapped[datetime | None]
 

@@ -1,4 +1,4 @@
-"""Messages about confidential cases: only that something waits. Others see a phone's screen."""
+"""Notifications about confidential cases. They reveal no details, since others may see a phone's screen."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ URL = "/private"
 
 
 def tell(people: Iterable[int | None], now: datetime) -> None:
-    """The same words, whatever it is about."""
+    """Send `people` a generic notification that one of their confidential cases has an update."""
     inbox.press(people, build_message(WAITS), URL, now)
 
 
 def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:
-    """The committee: somebody waits for an answer; not who, nor for which."""
+    """Notify committee members that a legal question is overdue, without identifying it or its asker."""
     inbox.send_notification(
         people, build_message(LATE if counsel else NOBODY), f"/c/{place}/mediation", now, at_once=True
     )

@@ -1,4 +1,4 @@
-"""Reading confidential cases: each question is asked for somebody, and answered with what is theirs."""
+"""Queries for confidential cases, restricted to what the given person may read."""
 
 from __future__ import annotations
 
@@ -29,23 +29,26 @@ COUNSEL = frozenset({"counsel"})
 
 
 class Case(NamedTuple):
-    """A mediation as one of those who have to do with it sees it."""
+    """A mediation with its participants and the viewer's own participation."""
 
     mediation: Mediation
     parts: Sequence[MediationPart]
     mine: MediationPart
 
     def person(self, part: MediationPart) -> int:
-        """Who that is."""
+        """Decrypt and return a participant's person id."""
         return int(sealing.opened(self.mediation.key, part.person)["person"])
 
     def people(self, *wanted: str) -> list[int]:
-        """Who takes these parts."""
+        """Return the person ids of participants in the `wanted` roles."""
         return [self.person(part) for part in self.parts if part.part in wanted]
 
 
 def case(by: Actor, token: str) -> Case:
-    """The mediation of an address, for its parties and the mediator they accepted; for everybody else there is none."""
+    """Return the mediation with this token.
+
+    Raises `Refused` (404) unless the actor is a party or its accepted mediator.
+    """
     mediation = require_found(
         db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE
     )
@@ -56,9 +59,9 @@ def case(by: Actor, token: str) -> Case:
 
 
 def _readable(own: Sequence[tuple[Mediation, MediationPart]]) -> list[tuple[Mediation, MediationPart]]:
-    """Of these, the cases of a party, and those of a mediator whom both accepted.
+    """Filter (mediation, participant) pairs to those of a party or of a mediator whom both parties accepted.
 
-    Of what was broken off the state does not tell that, the course does: one statement where there is such a case.
+    For abandoned cases the state does not show acceptance, so their history is read in one extra query.
     """
     keys = {row.id: row.key for row, part in own if part.part == "mediator" and row.state in rules.BROKEN_OFF}
     acts: dict[int, list[str]] = {key: [] for key in keys}
@@ -68,6 +71,7 @@ def _readable(own: Sequence[tuple[Mediation, MediationPart]]) -> list[tuple[Medi
             acts[line.mediation_id].append(sealing.opened(keys[line.mediation_id], line.sealed)["act"])
 
     def accepted(row: Mediation) -> bool:
+        """Return whether both parties accepted the mediation's latest mediator."""
         return rules.accepted(acts[row.id]) if row.id in acts else row.state != "choosing"
 
     return [
@@ -78,18 +82,18 @@ def _readable(own: Sequence[tuple[Mediation, MediationPart]]) -> list[tuple[Medi
 
 
 def parts(mediation_id: int) -> Sequence[MediationPart]:
-    """Everybody who has to do with a mediation."""
+    """Return all participants of a mediation."""
     query = select(MediationPart).where(MediationPart.mediation_id == mediation_id)
     return db.session.scalars(query.order_by(MediationPart.id)).all()
 
 
 def invited(code: str) -> Mediation | None:
-    """The mediation whose invitation this is."""
+    """Return the mediation with this open invitation code, or None."""
     return db.session.scalar(select(Mediation).where(Mediation.code == sealing.code_index(code)))
 
 
 class Line(NamedTuple):
-    """One line of a course in clear."""
+    """A decrypted history entry of a mediation."""
 
     act: str
     by: str
@@ -98,11 +102,11 @@ class Line(NamedTuple):
     code: str
     """The invitation, in the first line."""
     until: str
-    """Of an agreement: until which day it is to be done."""
+    """For an agreement: the date by which it must be performed."""
 
 
 def course(case_: Case) -> list[Line]:
-    """What was said, oldest first: two statements."""
+    """Return the decrypted history of a mediation, oldest first."""
     query = select(MediationLine).where(MediationLine.mediation_id == case_.mediation.id)
     rows = db.session.scalars(query.order_by(MediationLine.id)).all()
     said: list[tuple[dict[str, Any], datetime]] = [
@@ -116,17 +120,18 @@ def course(case_: Case) -> list[Line]:
 
 
 def promised(case_: Case) -> str:
-    """Until which day the newest agreement is to be done."""
+    """Return the ISO date by which the latest drafted agreement must be performed."""
     return next(line.until for line in reversed(course(case_)) if line.act == "draft")
 
 
 def mine(person_id: int, before: int = 0) -> paging.Page[tuple[Mediation, MediationPart]]:
-    """Somebody's cases that are not forgotten, newest first, before an id: two statements at most."""
+    """Return a page of the mediations a person can read, newest first, with ids below `before`."""
     read = paging.page(_own(person_id, before, paging.SIZE + 1), lambda row: row[0].id)
     return paging.Page(_readable(read.rows), read.next_key)
 
 
 def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tuple[Mediation, MediationPart]]:
+    """Return a person's (mediation, participant) pairs whose keys still exist, newest first."""
     query = (
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -147,13 +152,13 @@ def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tupl
 
 
 def has_any(person_id: int) -> bool:
-    """Whether somebody has a mediation or a legal question that is not forgotten: the journal does not tell."""
+    """Return whether a person has a readable mediation or legal question. The audit trail does not record this."""
     own = (LegalQuestion.who == sealing.hash_person_id(person_id)) & LegalQuestion.key.is_not(None)
     return bool(_readable(_own(person_id)) or db.session.scalar(select(LegalQuestion.id).where(own).limit(1)))
 
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:
-    """Mediators in office for a community, with how many cases each has now: two statements."""
+    """Return the current caseload of each mediator serving the community, by person id."""
     there = {one.person_id for one in people.holders(place.path, now, rules.OFFICES)}
     keys = {sealing.hash_person_id(person): person for person in there}
     query = (
@@ -171,7 +176,7 @@ def candidates(place: Place, now: datetime) -> dict[int, int]:
 
 
 def out_of_office(now: datetime, mediation_id: int | None = None) -> list[MediationPart]:
-    """Mediators, of all cases that need one or of one case, whose term has ended: two statements."""
+    """Return the mediators whose term has ended, in all active cases or in one."""
     query = (
         select(MediationPart, Mediation.key, Place.path)
         .join(Mediation, Mediation.id == MediationPart.mediation_id)
@@ -188,17 +193,21 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
     held = {(person, path) for person, path in db.session.execute(terms)} if rows else set()
 
     def in_office(part: MediationPart, key: bytes | None, path: str) -> bool:
+        """Return whether the mediator still holds a mediating role for the area at `path`."""
         person = sealing.opened(key, part.person)["person"]
         return any((person, above) in held for above in people.list_ancestor_paths(path))
 
     return [part for part, key, path in rows if not in_office(part, key, path)]
 
 
-# -- legal questions -------------------------------------------------------------------------------------
+# Legal questions
 
 
 def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
-    """A legal question, for who asked it and the community's counsel."""
+    """Return a legal question and its community.
+
+    Raises `Refused` (404) unless the actor is the asker or its counsel.
+    """
     query = select(LegalQuestion, Place).join(Place, Place.id == LegalQuestion.place_id)
     row = require_found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
     asked, place = row[0], row[1]
@@ -208,7 +217,7 @@ def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
 
 
 def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
-    """What somebody asked, and what they have to answer as counsel, newest first, before an id: one statement."""
+    """Return a page of legal questions that the actor asked or must answer, newest first."""
     paths = [holding.path for holding in by.holdings if holding.role in COUNSEL]
     open_ = [LegalQuestion.answered_at.is_(None) & Place.path.startswith(path) for path in paths]
     query = (
@@ -226,21 +235,21 @@ def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
 
 
 def counsel_for(asker: int, place: Place, now: datetime) -> bool:
-    """Whether anybody could answer somebody's question now: one statement."""
+    """Return whether the community currently has a legal counsel other than `asker`."""
     return any(one.person_id != asker for one in people.holders(place.path, now, tuple(COUNSEL)))
 
 
 def kept_too_long(now: Moment) -> ColumnElement[bool]:
-    """That an earlier version left a late question without a limit, and it was asked years ago."""
+    """Build the SQL condition for questions past retention that an earlier release left without a deadline."""
     kept = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)
     return kept & (LegalQuestion.asked_at <= now - rules.FORGOTTEN)
 
 
-# -- counts ----------------------------------------------------------------------------------------------
+# Public statistics
 
 
 def counts(place_id: int, until: datetime) -> dict[tuple[str, str], int]:
-    """How many mediations ended before an instant, by kind and outcome, as everybody may read it: one statement."""
+    """Count mediations ended before `until` by (kind, outcome), rounded down for privacy."""
     query = (
         select(Mediation.kind, Mediation.state, func.count())
         .where(Mediation.place_id == place_id, Mediation.ended_at < until)
@@ -254,7 +263,9 @@ def counts(place_id: int, until: datetime) -> dict[tuple[str, str], int]:
 
 
 def answered(place_id: int, until: datetime) -> tuple[int, int]:
-    """How many legal questions were answered before an instant, and how many of them late: one statement."""
+    """Return how many legal questions were answered before `until` and how many were late, rounded down for
+    privacy.
+    """
     query = select(func.count(), func.count().filter(LegalQuestion.late)).where(
         LegalQuestion.place_id == place_id, LegalQuestion.answered_at < until
     )

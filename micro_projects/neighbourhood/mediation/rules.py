@@ -1,4 +1,4 @@
-"""The course of a mediation, its limits, and what may be counted in public. Pure."""
+"""Pure rules of mediation: state machine, deadlines, errors and public statistics."""
 
 from __future__ import annotations
 
@@ -64,15 +64,15 @@ OUTCOMES = {
     "silent": N_("签了协议，没有回复"),
     "none": N_("没有签协议"),
 }
-"""How a mediation ended, as it is counted."""
+"""Labels for the outcomes in public statistics."""
 PARTIES = ("party", "other")
 READERS = (*PARTIES, "mediator")
 OFFICES = ("mediator", "counsel")
-"""Who holds one of these may mediate."""
+"""Roles that may mediate."""
 MEDIATED = ("choosing", "talking")
-"""States that need a mediator in office; what is written can be signed without one."""
+"""States that need a serving mediator; a drafted agreement can be signed without one."""
 BROKEN_OFF = ("withdrawn", "lapsed")
-"""Ends that may come before both accepted a mediator, or after."""
+"""Final states reachable both before and after a mediator is accepted."""
 
 LINES = {
     "request": N_("申请调解"),
@@ -93,24 +93,24 @@ LINES = {
     "kept": N_("说履行了"),
     "broken": N_("说没有履行"),
 }
-"""What stands in the course of a mediation."""
+"""Labels for the kinds of history entry."""
 
 TO_JOIN = timedelta(days=30)
 TO_CHOOSE = timedelta(days=14)
 TO_TALK = timedelta(days=60)
-"""Since the last word of anybody."""
+"""Measured from the last message."""
 TO_SIGN = timedelta(days=14)
 TO_SAY = timedelta(days=14)
 LONGEST_TERM = timedelta(days=3 * 366)
 FORGOTTEN = timedelta(days=5 * 365 + 2)
-"""Five full years, with two leap days at most, after its end the key of a case is destroyed."""
+"""How long after a case ends its key is destroyed: five full years, allowing for leap days."""
 ANSWER_DAYS = 5
 """Working days for a legal question."""
 CODE_LENGTH, CODE_GROUP = 12, 4
 """An invitation: 54.8 random bits and a check character."""
 LONGEST = 2000
 FEWEST = 5
-"""Public counts go by steps of this many: what one person adds or takes away is not seen."""
+"""Public counts are rounded down to a multiple of this, to hide individual cases."""
 
 NO_COUNSEL = N_(
     "社区现在没有能答复您的法律顾问。问题可以留在这里，有了法律顾问再答复；着急的，请打 12348 法律服务热线。"
@@ -139,27 +139,29 @@ OWN_QUESTION = Refusal(
 
 
 def outcome(state: str) -> str:
-    """How a final state is counted."""
+    """Return the `OUTCOMES` key under which a final state is counted."""
     return state if state in OUTCOMES else "none"
 
 
 def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
-    """The mediator who is proposed: of those with nothing to do with either party, the one with least to do now."""
+    """Return the least busy candidate mediator who is not in `near` (those with a conflict of interest), or None."""
     free = sorted((busy, person) for person, busy in candidates.items() if person not in near)
     return free[0][1] if free else None
 
 
 def accepted(acts: Sequence[str]) -> bool:
-    """Whether by these lines of a course both parties accepted the mediator who was proposed last."""
+    """Return whether the history entry kinds in `acts` show that both parties accepted the latest proposed
+    mediator.
+    """
     answers = [act for act in acts if act in ("propose", "accept")]
     return answers[-2:] == ["accept", "accept"]
 
 
 def counted_until(now: datetime) -> datetime:
-    """The end of the last whole quarter, in the zone of `now`: public counts stand still in between."""
+    """Return the start of the current quarter, the cut-off for public statistics."""
     return datetime(now.year, 3 * ((now.month - 1) // 3) + 1, 1, tzinfo=now.tzinfo or UTC)
 
 
 def shown(count: int) -> int:
-    """A count as everybody may read it: down to a whole step, nothing for fewer."""
+    """Round a count down to a multiple of `FEWEST` for publication."""
     return count - count % FEWEST

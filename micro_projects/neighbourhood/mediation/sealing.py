@@ -1,7 +1,7 @@
-"""What is said in confidence at rest: each case has a data key of its own, wrapped by the key outside the database.
+"""Encryption of confidential cases, each with its own data key wrapped by a key outside the database.
 
-Who takes part is sealed too, and found by a keyed hash: without the key the database tells that there was a case of
-some kind, not whose. The journal and messages name nobody either (`UNNAMED`, `letters`).
+Participants are encrypted too and looked up by keyed hash, so the database alone shows that a case exists but not
+whose it is. The audit trail (`UNNAMED`) and notifications name nobody either.
 """
 
 from __future__ import annotations
@@ -14,24 +14,24 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
 
 BOUND = "mediation"
-"""What the vault binds these texts and hashes to."""
+"""The context string for encryption and keyed hashes."""
 UNNAMED = Actor(None, "")
-"""By whom the journal says that it was done: whoever audits learns that a case went on, never who is in it."""
+"""The anonymous actor for audit entries, so auditors cannot tell who takes part in a case."""
 
 
 def new_key() -> bytes:
-    """A fresh key for one case, wrapped."""
+    """Return a new wrapped data key for one case."""
     return people.vault().new_key()
 
 
 def seal(key: bytes | None, said: dict[str, Any]) -> bytes:
-    """Encrypt something of a case; its key is there until the case is forgotten."""
+    """Encrypt a dictionary with a case's data key, which must not have been destroyed."""
     assert key is not None, "a case that is forgotten takes no words"
     return people.vault().seal(key, BOUND, canonical.dump(said).decode())
 
 
 def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
-    """The same in clear; nothing once its key is destroyed."""
+    """Decrypt a value written by `seal`; return an empty dictionary if the key or value is None."""
     if key is None or sealed is None:
         return {}
     found: dict[str, Any] = json.loads(people.vault().open(key, BOUND, sealed))
@@ -39,10 +39,10 @@ def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
 
 
 def hash_person_id(person_id: int) -> bytes:
-    """By which somebody's cases are found."""
+    """Return the keyed hash of a person id, used to look up their cases."""
     return people.vault().index(BOUND, str(person_id))
 
 
 def code_index(code: str) -> bytes:
-    """By which an invitation is found."""
+    """Return the keyed hash of an invitation code, used to look up its mediation."""
     return people.vault().index(f"{BOUND} code", code)

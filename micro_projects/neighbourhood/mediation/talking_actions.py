@@ -1,4 +1,4 @@
-"""From the first word to whether the agreement was kept; and what the clock does when nobody says anything."""
+"""Actions during a mediation: messages, the agreement, its follow-up and expired deadlines."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = False) -> None:
-    """One of the three writes something for the others; the mediator also when and where they meet."""
+    """Add a participant's message to the mediation and extend its deadline.
+
+    With `sitting`, the mediator announces a meeting.
+    """
     permit(by, "mediation.speak", 0, "")
     require(case.mediation.state == "talking", rules.NOT_NOW)
     require(not sitting or case.mine.part == "mediator", rules.NOT_NOW)
@@ -33,7 +36,7 @@ def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = Fals
 
 
 def draft(by: Actor, case: Case, text: str, perform_by: date, now: datetime) -> None:
-    """The mediator writes down what both agreed on, and until when it is to be done."""
+    """Record the mediator's draft agreement and its performance date, and ask the parties to sign."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
@@ -46,7 +49,7 @@ def draft(by: Actor, case: Case, text: str, perform_by: date, now: datetime) -> 
 
 
 def answer_agreement(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
-    """A party signs, or wants to go on talking; signed by both it counts."""
+    """Record a party's signature on the draft agreement, or reopen talks. It takes effect once both sign."""
     permit(by, "mediation.speak", 0, "")
     _require_asked(case, "signing")
     note(case.mediation, "sign" if agreed else "object", by.id, now)
@@ -63,7 +66,7 @@ def answer_agreement(by: Actor, case: Case, agreed: bool, now: datetime) -> None
 
 
 def answer_kept(by: Actor, case: Case, kept: bool, now: datetime) -> None:
-    """A party says whether the agreement was kept: it was when both say so."""
+    """Record whether a party considers the agreement performed. It counts as performed only if both say so."""
     permit(by, "mediation.speak", 0, "")
     _require_asked(case, "asked")
     note(case.mediation, "kept" if kept else "broken", by.id, now)
@@ -77,7 +80,7 @@ def answer_kept(by: Actor, case: Case, kept: bool, now: datetime) -> None:
 
 
 def leave(by: Actor, case: Case, now: datetime) -> None:
-    """A party no longer wants to."""
+    """End the mediation because the acting party withdraws, and notify the others."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part in rules.PARTIES, rules.NOT_NOW)
     note(case.mediation, "leave", by.id, now)
@@ -88,7 +91,7 @@ def leave(by: Actor, case: Case, now: datetime) -> None:
 
 
 def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
-    """The mediator sees no agreement, and says where the parties can turn."""
+    """End the mediation without agreement, with the mediator's advice on what to do next."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
@@ -98,11 +101,11 @@ def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
 
 
 def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
-    """What was due in its state did not happen. The clock."""
+    """Handle a mediation's expired deadline: advance or end the case, or destroy the key of an ended one."""
     permit(by, "mediation.keep_time", 0, "")
     require(mediation.due_at is not None and mediation.due_at <= now, rules.NOT_DUE)
     if mediation.state in MACHINE.finals:
-        mediation.key, mediation.due_at = None, None  # nobody can read it any more
+        mediation.key, mediation.due_at = None, None  # makes the case unreadable
         journal.write_audit_entry(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
         return
     case = Case(mediation, there := queries.parts(mediation.id), there[0])
@@ -122,25 +125,29 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
 
 
 def _require_asked(case: Case, state: str) -> None:
+    """Raise `Refused` unless the case is in `state` and the viewer is a party who has not answered yet."""
     asked = case.mine.part in rules.PARTIES and case.mine.said is None
     require(case.mediation.state == state and asked, rules.NOT_NOW)
 
 
 def _ask_anew(case: Case) -> None:
+    """Clear the participants' answers before a new question."""
     for part in case.parts:
         part.said = None
     db.session.flush()
 
 
 def _all_said(case: Case) -> bool:
+    """Return whether both parties answered yes."""
     db.session.flush()
     return all(part.said for part in case.parts if part.part in rules.PARTIES)
 
 
 def _readers(case: Case) -> set[int]:
-    """Who reads an open case: not a mediator who is only proposed."""
+    """Return the person ids that may read an open case, excluding a mediator who is only proposed."""
     return set(case.people(*(rules.PARTIES if case.mediation.state == "choosing" else rules.READERS)))
 
 
 def _tell_others(by: Actor, case: Case, now: datetime) -> None:
+    """Notify the parties and the mediator, except the actor."""
     notifications.tell(set(case.people(*rules.READERS)) - {by.id}, now)

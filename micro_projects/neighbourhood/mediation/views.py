@@ -1,4 +1,4 @@
-"""Confidential cases: found and read by those they concern alone. Nothing of them stays in a browser."""
+"""Mediation views. Case pages are restricted to participants and never cached."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from micro_projects.web.transactions import begin_create
 
 
 def secret_page(template: str, **facts: Any) -> Any:
-    """A page that the browser forgets: nobody finds it by going back."""
+    """Render a mediation template with ``Cache-Control: no-store``."""
     answer = make_response(render_template(f"neighbourhood/mediation/{template}", rules=rules, **facts))
     answer.headers["Cache-Control"] = "no-store"
     return answer
@@ -39,7 +39,7 @@ def secret_page(template: str, **facts: Any) -> Any:
 @bp.get("/c/<place>/mediation")
 @allow("mediation.read_counts")
 def mediation(place: str) -> Any:
-    """What mediation and the legal counsel are for, and how many turned to them."""
+    """Show the public introduction to mediation and legal advice, with a community's statistics."""
     community, until = places.community(place), rules.counted_until(now().astimezone(ZONE))
     counts = queries.counts(community.id, until)
     return render_template(
@@ -57,11 +57,12 @@ def mediation(place: str) -> Any:
 @bp.get("/private")
 @allow("mediation.read")
 def private() -> Any:
-    """What only I can read: my mediations and legal questions, and an invitation to answer."""
+    """Show the current user's mediations and legal questions, and the invitation form."""
     return _private(forms.Invitation(formdata=None))
 
 
 def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
+    """Render the current user's confidential cases with the invitation form and any error."""
     who = get_actor()
     community = db.session.get(Place, who.rolls[0].place_id) if who.rolls else None
     return secret_page(
@@ -77,7 +78,7 @@ def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
 @bp.post("/private")
 @allow("mediation.join")
 def answer_invitation() -> Any:
-    """Take part, or not."""
+    """Accept or refuse a mediation invitation by its code."""
     form = forms.Invitation()
     return handle_form(
         form,
@@ -94,14 +95,14 @@ def answer_invitation() -> Any:
 @bp.get("/c/<place>/mediation/new")
 @allow("mediation.request")
 def request_mediation(place: str) -> Any:
-    """The form."""
+    """Show the form for requesting mediation."""
     return secret_page("request.html", place=places.community(place), form=forms.Request(), extra=[])
 
 
 @bp.post("/c/<place>/mediation/new")
 @allow("mediation.request")
 def request_mediation_post(place: str) -> Any:
-    """Ask for it."""
+    """Create a mediation request and redirect to the case."""
     community, form = places.community(place), forms.Request()
     return handle_form(
         form,
@@ -117,11 +118,12 @@ def request_mediation_post(place: str) -> Any:
 @bp.get("/mediations/<token>")
 @allow("mediation.read")
 def mediation_case(token: str) -> Any:
-    """One case, for its three people."""
+    """Show a mediation to one of its participants."""
     return _page(token)
 
 
 def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
+    """Render a mediation's history with the forms available to the viewer."""
     case = queries.case(get_actor(), token)
     row, mine = case.mediation, case.mine
     course = queries.course(case)
@@ -142,11 +144,12 @@ def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
 
 
 def _questions(course: Sequence[queries.Line]) -> int:
-    """How many mediators and agreements were put to the parties: an answer is to the newest."""
+    """Count the mediators and agreements proposed so far; used as the case's version for optimistic locking."""
     return sum(line.act in ("propose", "draft") for line in course)
 
 
 def _forms(state: str, mediates: bool) -> dict[str, Any]:
+    """Return the forms available in a mediation state, by name; the mediator gets additional ones."""
     if state != "talking":
         return {}
     own = {
@@ -158,13 +161,14 @@ def _forms(state: str, mediates: bool) -> dict[str, Any]:
 
 
 def _yes() -> bool:
-    """Which of two buttons was pressed."""
+    """Return whether the submitted ``answer`` is yes. Raises `Refused` if it is neither yes nor no."""
     answer = request.form.get("answer")
     require(answer in ("yes", "no"), rules.NOT_NOW)
     return answer == "yes"
 
 
 def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, name: str = "") -> Any:
+    """Run `do` on the case in a write transaction, then redirect to its page or re-render it with the error."""
     return handle_form(
         form,
         lambda at: do(queries.case(get_actor(), token), at),
@@ -174,7 +178,10 @@ def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, na
 
 
 def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> Any:
+    """Handle a yes/no submission by calling `give`, unless the question changed since the page was loaded."""
+
     def do(case: Case, at: datetime) -> None:
+        """Check that the question is unchanged and record the answer."""
         require_unchanged(_questions(queries.course(case)))
         give(get_actor(), case, _yes(), at)
 
@@ -184,26 +191,26 @@ def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> 
 @bp.post("/mediations/<token>/mediator")
 @allow("mediation.speak")
 def answer_mediator(token: str) -> Any:
-    """This one, or another."""
+    """Accept or reject the proposed mediator."""
     return _answer(token, actions.answer_mediator)
 
 
 @bp.post("/mediations/<token>/recuse")
 @allow("mediation.speak")
 def recuse_mediator(token: str) -> Any:
-    """The mediator has to do with it."""
+    """Recuse the current user as mediator of the case."""
     return handle_form(
         None,
         lambda at: actions.recuse(get_actor(), queries.case(get_actor(), token), at),
         lambda refused: _page(token, refused),
-        url_for("neighbourhood.private"),  # the case is not theirs any more
+        url_for("neighbourhood.private"),  # they can no longer read the case
     )
 
 
 @bp.post("/mediations/<token>/say")
 @allow("mediation.speak")
 def say_in_mediation(token: str) -> Any:
-    """A word for the others."""
+    """Post a message to the other participants of a mediation."""
     form = forms.Say()
     return _step(token, lambda case, at: talking.say(get_actor(), case, form.text.data, at), form, "say")
 
@@ -211,7 +218,7 @@ def say_in_mediation(token: str) -> Any:
 @bp.post("/mediations/<token>/sitting")
 @allow("mediation.speak")
 def sitting(token: str) -> Any:
-    """When and where they meet."""
+    """Announce the time and place of a mediation meeting."""
     form = forms.Sitting(prefix="at-")
     return _step(
         token,
@@ -224,10 +231,11 @@ def sitting(token: str) -> Any:
 @bp.post("/mediations/<token>/agreement")
 @allow("mediation.speak")
 def draft_agreement(token: str) -> Any:
-    """What both agreed on, to be signed."""
+    """Submit the mediator's draft agreement for signing."""
     form = forms.Agreement(prefix="as-")
 
     def do(case: Case, at: datetime) -> None:
+        """Save the draft agreement from the form."""
         until: date = form.until.data
         talking.draft(get_actor(), case, form.text.data, until, at)
 
@@ -237,27 +245,27 @@ def draft_agreement(token: str) -> Any:
 @bp.post("/mediations/<token>/agreement/answer")
 @allow("mediation.speak")
 def answer_agreement(token: str) -> Any:
-    """Sign it, or go on talking."""
+    """Sign the draft agreement, or reopen talks."""
     return _answer(token, talking.answer_agreement)
 
 
 @bp.post("/mediations/<token>/kept")
 @allow("mediation.speak")
 def answer_kept(token: str) -> Any:
-    """Whether it was kept."""
+    """Record whether the current party considers the agreement performed."""
     return _step(token, lambda case, at: talking.answer_kept(get_actor(), case, _yes(), at))
 
 
 @bp.post("/mediations/<token>/leave")
 @allow("mediation.speak")
 def leave_mediation(token: str) -> Any:
-    """No longer."""
+    """Withdraw from a mediation, which ends it."""
     return _step(token, lambda case, at: talking.leave(get_actor(), case, at))
 
 
 @bp.post("/mediations/<token>/fail")
 @allow("mediation.speak")
 def fail_mediation(token: str) -> Any:
-    """No agreement, says the mediator."""
+    """End a mediation without agreement, as its mediator."""
     form = forms.Failure(prefix="no-")
     return _step(token, lambda case, at: talking.fail(get_actor(), case, form.text.data, at), form, "fail")

@@ -1,1 +1,5 @@
-"""Service requests (诉求): reported by anyone, answered on time, closed by the reporter."""
+"""Service requests (诉求, the `Matter` model): reported by anyone, answered within a deadline, closed by the
+reporter.
+
+Owns reporting, dispatch, answers, escalation and follow-up. Start with `rules.py`, then `actions.py`.
+"""

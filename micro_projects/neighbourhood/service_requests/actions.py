@@ -1,4 +1,4 @@
-"""Reporting: anybody may, with or without an account; the program registers it and gives it to an office at once."""
+"""Actions for reporting a service request, with or without an account, and dispatching it."""
 
 from __future__ import annotations
 
@@ -31,13 +31,13 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
 VISITOR = Actor(None, "没有账号的居民")  # zh only
-"""Whoever reports without signing in, until they are made known by their code."""
+"""The actor for a reporter who is not signed in, until a person record is created for them."""
 FOLLOW_CODE = "follow_code"
-"""The secret field that holds a reporter's code; ``contact`` holds how to reach them."""
+"""The encrypted person field that holds a reporter's tracking code."""
 
 
 class Stranger(NamedTuple):
-    """Somebody without an account: what they want to be called and how to reach them, both may be empty."""
+    """The optional name and contact details of a reporter without an account."""
 
     name: str = ""
     contact: str = ""
@@ -54,8 +54,10 @@ def report(
     stranger: Stranger | None = None,
     resident: RollEntry | None = None,
 ) -> Matter:
-    """Somebody reports something about a project. `stranger`: the visitor, or whom a worker helps; `resident`: whom
-    they help, known by the roll."""
+    """Create, dispatch and return a service request about a project.
+
+    `stranger` is a reporter without an account; `resident` is a roll entry on whose behalf a worker reports.
+    """
     require(topic in rules.TOPICS, rules.NO_TOPIC)
     text = clean_public_text(text)
     who = speaking(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
@@ -67,7 +69,7 @@ def report(
 
 
 class Speaking(NamedTuple):
-    """Who reports: for whom a worker writes it down, and whether everybody may read it at once."""
+    """The reporter, the assisting worker if any, and whether the text is public immediately."""
 
     reporter: Actor
     helper: Actor | None
@@ -83,7 +85,10 @@ def speaking(
     stranger: Stranger | None = None,
     resident: RollEntry | None = None,
 ) -> Speaking:
-    """Who reports something in a place; a stranger is made known by a code."""
+    """Check permissions and the posting limit, and return who is reporting.
+
+    A `stranger` gets a person record and tracking code.
+    """
     permit(by, "matter.report", place_id, path)
     helped = resident is not None or stranger is not None
     helper = by if helped and by.person_id is not None else None
@@ -96,10 +101,10 @@ def speaking(
 
 
 def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, now: datetime) -> None:
-    """The first turn: what somebody said, with their photo."""
+    """Store the reporter's text and photo as the first history entry of a service request."""
     reporter, helper, shown = who
     made.helper_id = helper.id if helper else None
-    alt = " ".join(text.split())  # what the photo shows, in the words of who took it
+    alt = " ".join(text.split())  # the report doubles as the photo's alt text
     file = (
         attach_file(reporter, photo, made.ref, made.place_id, made.path, alt, now, public=shown)
         if photo
@@ -116,7 +121,7 @@ def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, no
 
 
 def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
-    """Residents judged that a project did not solve it: whoever proposed it will say when it is. One at a time."""
+    """Open a service request for a project that residents judged ineffective, unless one is already open."""
     if queries.has_open(project.id, "unsolved"):
         return
     made = _register(project, "unsolved", "other", _wanted_by(project), None, now)
@@ -127,7 +132,9 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
 
 
 def _wanted_by(project: Project) -> int:
-    """Its author; of an urgent one, which a worker only carries, the first who reported it and can sign in."""
+    """Return the id of the person who wanted the project: its author or, if urgent, the first reporter with a
+    login.
+    """
     proposal = proposals.by_id(project.proposal_id)
     if proposal.state == "approved" or proposal.copied_from_id is None:
         return project.author_id
@@ -138,7 +145,7 @@ def _wanted_by(project: Project) -> int:
 
 
 def clean_public_text(text: str) -> str:
-    """What somebody wrote for everybody to read: something, not too long, and nobody's number in it."""
+    """Normalise public text and return it. Raises `Refused` if it is empty, too long or contains contact details."""
     text = clean_paragraphs(text)
     require(text, rules.SAYS_NOTHING)
     require(len(text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -147,20 +154,21 @@ def clean_public_text(text: str) -> str:
 
 
 def _introduce(by: Actor, stranger: Stranger, now: datetime) -> Actor:
-    """Make somebody known by a code; name and contact are sealed under a key of their own."""
+    """Create a person with a tracking code and encrypted name and contact details; return them as an actor."""
     code = base32.generate_code(rules.CODE_LENGTH)
     person = people_actions.add_person(by, stranger.name, now, contact=stranger.contact, follow_code=code)
     return Actor(person.id, person.public_name)
 
 
 def _of_roll(resident: RollEntry | None) -> Actor | None:
+    """Return the actor for a roll entry, or None if there is no entry."""
     if resident is None:
         return None
     return Actor(resident.person_id, people.names([resident.person_id])[resident.person_id])
 
 
 def _warrants(about: Project, now: datetime) -> int | None:
-    """The firm whose warranty covers a project today."""
+    """Return the id of the contractor whose warranty covers the project today, or None."""
     covered = rules.in_warranty(about.in_use_on, about.retention_until, now.astimezone(ZONE).date())
     contract = projects.newest_contract(about.id) if covered else None
     return contract.contractor_id if contract else None
@@ -169,6 +177,7 @@ def _warrants(about: Project, now: datetime) -> int | None:
 def _register(
     about: Project, kind: str, topic: str, reporter_id: int, firm_id: int | None, now: datetime
 ) -> Matter:
+    """Allocate a code and insert a service request about a project."""
     code = f"{about.code}-M{queries.next_number(about.id)}"
     subject = journal.new_subject("matter", code, about.place_id, about.path, about.cycle_id)
     return register(
@@ -186,7 +195,7 @@ def _register(
 
 
 def register(subject: SubjectRow, now: datetime, **known: Any) -> Matter:
-    """A matter's row, before anything was said or done (立案)."""
+    """Insert and return a service request in its initial state (立案), with `known` as column values."""
     made = Matter(
         id=subject.id,
         subject=subject,
@@ -206,11 +215,12 @@ def register(subject: SubjectRow, now: datetime, **known: Any) -> Matter:
 
 
 def _dispatch(matter: Matter, now: datetime) -> None:
+    """Dispatch a service request to the role responsible for its kind and topic."""
     dispatch(matter, rules.falls_to(matter.kind, matter.topic), now)
 
 
 def dispatch(matter: Matter, office: str, now: datetime) -> None:
-    """To the office that a rule names, never one that somebody chose (派遣)."""
+    """Assign a new service request to the role `office`, mark it dispatched (派遣) and publish its opening."""
     assign(matter, office, now)
     apply_transition(matter, MACHINE, "dispatch", by=CLOCK_ACTOR, at=now, office=matter.office)
     disclosing.opened(matter, now)

@@ -1,4 +1,4 @@
-"""What the clock does: says what is late and hands it one level up, asks again, lets rest. It never says "solved"."""
+"""Scheduler actions on service requests: escalate, follow up and close. They never mark a request as solved."""
 
 from __future__ import annotations
 
@@ -24,10 +24,13 @@ from micro_projects.web.i18n.messages import build_message
 
 
 def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> None:
-    """The same for all that one office let lie of one duty in one place, due at the same moment."""
+    """Mark service requests overdue, publish this and escalate them.
+
+    All must share a role, duty, area and deadline.
+    """
     require(matters, rules.NOT_DUE)
     first = matters[0]
-    place = places.by_id(first.place_id)  # held here, so that no disclosure has to read it again
+    place = places.by_id(first.place_id)  # keeps it in the session for the log entries below
     permit(by, "matter.note_overdue", place.id, first.path)
     require(all(one.state == "dispatched" and _is_due(one, now) for one in matters), rules.NOT_DUE)
     office, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
@@ -43,7 +46,7 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
                 reporters[one.id], notifications.ON if one.office != office else notifications.STILL, one, now
             )
             disclosing.overdue(one, office, until, now)
-    if office == "contractor":  # a defect left lying is a ground for not contracting the firm for a while
+    if office == "contractor":  # an ignored defect suspends the contractor
         for one in matters:
             assert one.about_id is not None
             why = build_message(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
@@ -51,7 +54,7 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
 
 
 def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
-    """Four weeks after the answer: is it still solved?"""
+    """Ask the reporters, four weeks after the answer, whether the problem is still solved."""
     permit(by, "matter.ask_again", matter.place_id, matter.path)
     require(matter.asked == 1 and _is_due(matter, now), rules.NOT_DUE)
     add_history_entry(matter, "ask_again", by, now)
@@ -62,7 +65,7 @@ def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
 
 
 def rest(by: Actor, matter: Matter, now: datetime) -> None:
-    """Nobody replied to the second question: what was said at the first one stands; if nothing was, no reply."""
+    """End a service request whose follow-up went unanswered: close it if confirmed earlier, otherwise let it lapse."""
     permit(by, "matter.rest", matter.place_id, matter.path)
     require(matter.asked == 2 and _is_due(matter, now), rules.NOT_DUE)
     apply_transition(matter, MACHINE, "close" if matter.state == "solved" else "lapse", by=by, at=now)
@@ -72,4 +75,5 @@ def rest(by: Actor, matter: Matter, now: datetime) -> None:
 
 
 def _is_due(matter: Matter, now: datetime) -> bool:
+    """Return whether the service request's deadline has passed."""
     return matter.due_at is not None and matter.due_at <= now

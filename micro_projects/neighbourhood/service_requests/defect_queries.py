@@ -1,4 +1,4 @@
-"""Defects of finished work: a project's, and a firm's record of mending them."""
+"""Queries for warranty defects, by project and by contractor."""
 
 from __future__ import annotations
 
@@ -15,25 +15,26 @@ from micro_projects.neighbourhood.service_requests.rules import HOLDING
 
 
 def open_defects(project_id: int) -> list[int]:
-    """Ids of a project's defects that keep its retention."""
+    """Return the ids of the defects that block the release of a project's retention."""
     return [matter.id for matter in open_defect_rows(project_id)]
 
 
 def open_defect_rows(project_id: int) -> Sequence[Matter]:
-    """Defects of a project that keep its retention."""
+    """Return the defect reports that block the release of a project's retention."""
     return [matter for matter, _passed in defects_passed_on(project_id)]
 
 
 def defects_passed_on(project_id: int) -> list[tuple[Matter, datetime | None]]:
-    """The same, each with when it was last passed to the firm: one statement.
+    """Return a project's blocking defects, each with when it was last passed to the contractor, or None.
 
-    A danger that the firm reported itself cannot be passed to it: that report stands for it.
+    For a danger that the contractor reported itself, the time of that report is used.
     """
     return [(row[0], row[1]) for row in db.session.execute(*_select_defects_passed_on(project_id))]
 
 
 @built_once
 def _select_defects_passed_on(project_id: int) -> Select[Matter, datetime]:
+    """Build the query behind `defects_passed_on`."""
     its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), get_alias(Matter, "own")
     passed = select(func.max(MatterTurn.at)).where(*its)
     known = select(func.min(own.reported_at)).join(Contractor, Contractor.person_id == own.reporter_id)
@@ -46,13 +47,14 @@ def _select_defects_passed_on(project_id: int) -> Select[Matter, datetime]:
 
 
 def firm_defects(firm_id: int) -> tuple[int, int, int]:
-    """Of a firm's defects: reported; answered in time and not contradicted; left late by the firm itself."""
+    """Return a contractor's defect counts: reported, repaired on time without dispute, and left overdue."""
     row = db.session.execute(*_select_firm_defects(firm_id)).one()
     return int(row[0]), int(row[1] or 0), int(row[2] or 0)
 
 
 @built_once
 def _select_firm_defects(firm_id: int) -> Select[int, int, int]:
+    """Build the query for a contractor's reported, repaired and overdue defect counts."""
     late = _late("contractor")
     mended = and_(
         Matter.answered_at.is_not(None), Matter.state.in_(("answered", "solved", "closed", "silent"))
@@ -63,10 +65,12 @@ def _select_firm_defects(firm_id: int) -> Select[int, int, int]:
 
 
 def _late(office: str) -> ColumnElement[bool]:
+    """Build the SQL condition that a service request went overdue while assigned to `office`."""
     return exists().where(
         MatterTurn.matter_id == Matter.id, MatterTurn.act == "overdue", MatterTurn.office == office
     )
 
 
 def _sum(condition: ColumnElement[bool]) -> ColumnElement[int]:
+    """Build a SQL aggregate counting the rows that match `condition`."""
     return func.sum(case((condition, 1), else_=0))
