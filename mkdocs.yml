@@ -10,6 +10,11 @@ theme:
     - navigation.footer
     - content.code.copy
 
+plugins:
+  - search:
+      # Chinese has no spaces: also split before each character, or only the start of a phrase would match.
+      separator: '[\s\-_,:!=\[\]()"/，。、；：（）“”]+|\.(?!\d)|(?=[\u4e00-\u9fff])'
+
 nav:
   - Home: index.md
   - Residents and staff:
